@@ -23,8 +23,7 @@ class UserCodeGuardRules {
 
     @ArchTest
     static void noCatchClauseListsErrors(JavaClasses classes) {
-        assertEquals(
-                List.of(), methodsWith(classes, (method, block) -> catches(block, StackOverflowError.class)), REMEDY);
+        assertEquals(List.of(), methodsWith(classes, (_, block) -> catches(block, StackOverflowError.class)), REMEDY);
     }
 
     @ArchTest
@@ -35,7 +34,7 @@ class UserCodeGuardRules {
                 List.of(),
                 methodsWith(
                         classes,
-                        (method, block) -> catches(block, RuntimeException.class)
+                        (_, block) -> catches(block, RuntimeException.class)
                                 && !catches(block, Throwable.class)
                                 && block.getAccessesContainedInTryBlock().stream()
                                         .anyMatch(call -> handlers.contains(

@@ -90,7 +90,7 @@ public final class FolderLock implements Closeable {
             lock.channel = opened;
             lock.failIfLocked(opened, true);
             isTaken = true;
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             isTaken = true; // The folder has never been locked.
         } finally {
             if (!isTaken) {
@@ -114,7 +114,7 @@ public final class FolderLock implements Closeable {
         FileLock lock;
         try {
             lock = opened.tryLock(0, Long.MAX_VALUE, isShared);
-        } catch (OverlappingFileLockException e) {
+        } catch (OverlappingFileLockException _) {
             throw FolderInUseException.byThisProcess(""); // Held by a reader, or through another class loader.
         }
         String key = lockFileKey();
@@ -148,7 +148,7 @@ public final class FolderLock implements Closeable {
                     && owner != null
                     && owner.isIn(channel)
                     && owner.key().equals(lockFileKey());
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return false;
         }
     }

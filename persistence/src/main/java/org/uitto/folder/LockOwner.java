@@ -64,7 +64,7 @@ record LockOwner(long pid, long startedAtMillis, String key) {
             return words.length < 3
                     ? Optional.empty()
                     : Optional.of(new LockOwner(Long.parseLong(words[0]), Long.parseLong(words[1]), words[2]));
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return Optional.empty();
         }
     }
@@ -75,7 +75,7 @@ record LockOwner(long pid, long startedAtMillis, String key) {
                 StandardCharsets.US_ASCII.decode(read(file)).toString().strip().split(" ", 2)[0];
         try {
             return Optional.of(Long.parseLong(word));
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return Optional.empty();
         }
     }

@@ -38,12 +38,12 @@ public record EventPage(long firstIndex, long lastIndex, long timeMillis, ByteSt
 
     /** Concatenates contiguous pages. */
     static EventPage joined(List<EventPage> pages) {
-        EventPage last = pages.get(pages.size() - 1);
+        EventPage last = pages.getLast();
         ByteString events = ByteString.emptyByteString();
         for (EventPage page : pages) {
             events = events.concat(page.events);
         }
-        return new EventPage(pages.get(0).firstIndex, last.lastIndex, last.timeMillis, events);
+        return new EventPage(pages.getFirst().firstIndex, last.lastIndex, last.timeMillis, events);
     }
 
     /**

@@ -143,14 +143,12 @@ public final class HistoryStore extends LogJournalActor {
 
     @Override
     public Receive createReceiveRecover() {
-        return receiveBuilder()
-                .match(RecoveryCompleted.class, completed -> open())
-                .build();
+        return receiveBuilder().match(RecoveryCompleted.class, _ -> open()).build();
     }
 
     private void open() {
         org.apache.pekko.actor.ActorRef self = getSelf();
-        findFirst(Math.max(1, lastSequenceNr()), page -> true)
+        findFirst(Math.max(1, lastSequenceNr()), _ -> true)
                 .whenComplete((last, failure) -> self.tell(
                         failure == null
                                 ? new LastPageRead(last.map(JournalEventPageFinder.Located::page))
@@ -169,14 +167,14 @@ public final class HistoryStore extends LogJournalActor {
     public Receive createReceive() {
         return receiveBuilder()
                 .match(LastPageRead.class, this::onOpened)
-                .match(Terminated.class, searchEnded -> getContext().stop(getSelf()))
+                .match(Terminated.class, _ -> getContext().stop(getSelf()))
                 .match(Add.class, this::add)
                 .match(Find.class, request -> find(request, true))
                 .match(FindSingle.class, request -> find(request.query(), false))
                 .match(Purge.class, this::purge)
                 .match(PurgeUpTo.class, this::purgeUpTo)
                 .match(KeepLast.class, request -> delete(new DeleteBefore(lastSequenceNr() - request.count() + 1)))
-                .match(Clear.class, request -> clear())
+                .match(Clear.class, _ -> clear())
                 .match(DeleteOlder.class, this::deleteOlder)
                 .match(DeleteBefore.class, this::delete)
                 .match(DeleteMessagesSuccess.class, this::onDeleted)
@@ -196,7 +194,7 @@ public final class HistoryStore extends LogJournalActor {
                 && !request.page().events().isEmpty();
         EventPage page = wasAhead ? request.page() : request.page().notBefore(lastTimeMillis);
         lastTimeMillis = page.timeMillis();
-        persistAsync(page.toBytes(), written -> {
+        persistAsync(page.toBytes(), _ -> {
             owner.accept(new Added(page.lastIndex()));
             setup.keep().ifPresent(this::deleteExpired);
         });
@@ -211,7 +209,7 @@ public final class HistoryStore extends LogJournalActor {
         PurgeUpTo next = new PurgeUpTo(lastSequenceNr(), request.deleted());
         org.apache.pekko.actor.ActorRef self = getSelf();
         lastTimeMillis = 0;
-        var unused = findFirst(lastSequenceNr() + 1, page -> true).thenRun(() -> self.tell(next, self));
+        var unused = findFirst(lastSequenceNr() + 1, _ -> true).thenRun(() -> self.tell(next, self));
     }
 
     private void purgeUpTo(PurgeUpTo request) {

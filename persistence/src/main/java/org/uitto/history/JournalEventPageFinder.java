@@ -79,7 +79,7 @@ final class JournalEventPageFinder extends AbstractActor {
 
     private Optional<Exception> decodeFailure = Optional.empty();
 
-    private Consumer<List<Located>> reader = pages -> {};
+    private Consumer<List<Located>> reader = _ -> {};
 
     private JournalEventPageFinder(String persistenceId, String plugin) {
         this.persistenceId = persistenceId;
@@ -98,9 +98,9 @@ final class JournalEventPageFinder extends AbstractActor {
                 .match(First.class, query -> add(() -> binarySearch(query), query.found()))
                 .match(From.class, query -> add(() -> find(query), query.query().found()))
                 .match(ReplayedMessage.class, this::onReplayed)
-                .match(RecoverySuccess.class, end -> onEnd())
+                .match(RecoverySuccess.class, _ -> onEnd())
                 .match(ReplayMessagesFailure.class, failure -> onFailure(failure.cause()))
-                .match(ReceiveTimeout.class, timeout -> onTimeout())
+                .match(ReceiveTimeout.class, _ -> onTimeout())
                 .build();
     }
 
@@ -206,7 +206,7 @@ final class JournalEventPageFinder extends AbstractActor {
             EventPage page = located.page();
             boolean fits = pages.isEmpty()
                     || (query.joinsPages()
-                            && page.firstIndex() == pages.get(pages.size() - 1).lastIndex() + 1
+                            && page.firstIndex() == pages.getLast().lastIndex() + 1
                             && lengthBytes + page.events().length() <= maxPageBytes);
             if (!fits) {
                 break;

@@ -97,7 +97,7 @@ public final class RewritableHistory extends LogJournalActor {
     public Receive createReceiveRecover() {
         return receiveBuilder()
                 .match(byte[].class, this::replay)
-                .match(RecoveryCompleted.class, completed -> current = open(slot))
+                .match(RecoveryCompleted.class, _ -> current = open(slot))
                 .build();
     }
 
@@ -147,7 +147,7 @@ public final class RewritableHistory extends LogJournalActor {
                                 slot, request.mark(), () -> request.stored().complete(null)))
                 .match(Task.class, task -> task.step().run())
                 .match(Terminated.class, this::onTerminated)
-                .match(DeleteMessagesSuccess.class, deleted -> {}) // Nothing waits for it.
+                .match(DeleteMessagesSuccess.class, _ -> {}) // Nothing waits for it.
                 .build();
     }
 
@@ -218,7 +218,7 @@ public final class RewritableHistory extends LogJournalActor {
         private void emptySpare(Runnable then) {
             CompletableFuture<Void> deleted = new CompletableFuture<>();
             spare.tell(new HistoryStore.Purge(deleted), getSelf());
-            await(deleted, done -> then.run());
+            await(deleted, _ -> then.run());
         }
 
         void next() {
@@ -247,7 +247,7 @@ public final class RewritableHistory extends LogJournalActor {
 
         private <T> void await(CompletableFuture<T> result, Consumer<T> then) {
             ActorRef self = getSelf();
-            var unused = result.whenComplete((value, failure) -> self.tell(
+            var unused = result.whenComplete((_, _) -> self.tell(
                     new Task(() -> {
                         if (!equals(copy)) {
                             return;

@@ -36,12 +36,12 @@ public final class CommitListeners {
 
     /** Runs {@code listener} whenever {@code persistenceId} may have new events. Returns an action that removes it. */
     public Runnable add(String persistenceId, Runnable listener) {
-        byPersistenceId.compute(persistenceId, (id, before) -> {
+        byPersistenceId.compute(persistenceId, (_, before) -> {
             Set<Runnable> after = before == null ? ConcurrentHashMap.newKeySet() : before;
             after.add(listener);
             return after;
         });
-        return () -> byPersistenceId.computeIfPresent(persistenceId, (id, remaining) -> {
+        return () -> byPersistenceId.computeIfPresent(persistenceId, (_, remaining) -> {
             remaining.remove(listener);
             return remaining.isEmpty() ? null : remaining;
         });

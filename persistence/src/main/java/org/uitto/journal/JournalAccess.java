@@ -52,13 +52,13 @@ public final class JournalAccess {
 
     /** Returns this journal's one instance of {@code type}, so that plugins with different ids can share a journal. */
     public <T> T singleton(Class<T> type, Supplier<T> factory) {
-        return type.cast(singletons.computeIfAbsent(type, any -> factory.get()));
+        return type.cast(singletons.computeIfAbsent(type, _ -> factory.get()));
     }
 
     /** Returns the store, for reading. Tries to reopen a journal that could not be opened. */
     public CompletableFuture<SegmentStore> store() {
         CompletableFuture<SegmentStore> opened = writer.opened();
-        return opened.isCompletedExceptionally() ? run(store -> Optional.empty()) : opened;
+        return opened.isCompletedExceptionally() ? run(_ -> Optional.empty()) : opened;
     }
 
     /**

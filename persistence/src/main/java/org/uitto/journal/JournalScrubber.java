@@ -63,7 +63,7 @@ public final class JournalScrubber implements Extension {
     private synchronized void start(String plugin, CompletableFuture<Void> done, CompletableFuture<Void> paused) {
         next = null;
         long startNanos = System.nanoTime();
-        var unusedPause = done.whenComplete((result, failure) -> system.scheduler()
+        var unusedPause = done.whenComplete((_, _) -> system.scheduler()
                 .scheduleOnce(
                         Duration.ofNanos(PAUSE_FACTOR * (System.nanoTime() - startNanos)),
                         () -> paused.complete(null),
@@ -73,7 +73,7 @@ public final class JournalScrubber implements Extension {
                     store.scrub(done);
                     return Optional.empty();
                 }))
-                .whenComplete((store, failure) -> {
+                .whenComplete((_, failure) -> {
                     if (failure != null) {
                         done.completeExceptionally(failure);
                     }

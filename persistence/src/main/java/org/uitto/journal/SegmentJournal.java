@@ -88,7 +88,7 @@ public final class SegmentJournal extends AsyncWriteJournal {
             replays = context().system().dispatchers().lookup(settings.replayDispatcher());
             opener = background -> settings.open(background, warning -> LOG.warn("{}", warning));
         } catch (RuntimeException e) {
-            opener = background -> {
+            opener = _ -> {
                 throw new IllegalArgumentException(e.getMessage(), e);
             };
         }
@@ -130,7 +130,7 @@ public final class SegmentJournal extends AsyncWriteJournal {
     public PartialFunction<Object, BoxedUnit> receivePluginInternal() {
         return ReceiveBuilder.create()
                 .match(JournalAccess.Request.class, request -> request.reply().complete(access))
-                .match(WakeWriter.class, wake -> {
+                .match(WakeWriter.class, _ -> {
                     isWakeQueued = false;
                     writer.wake();
                 })

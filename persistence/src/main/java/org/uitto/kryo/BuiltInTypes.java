@@ -72,7 +72,7 @@ final class BuiltInTypes implements JavaTimeSerializers.Sink {
         table.builtIn(80, ActorRef.class, table.actorRefs());
         table.builtIn(
                 81, org.apache.pekko.actor.ActorRef.class, table.actorRefs().classic());
-        inline(82, Done.class, (output, done) -> {}, input -> Done.getInstance());
+        inline(82, Done.class, (_, _) -> {}, _ -> Done.getInstance());
         table.alias(Done.getInstance().getClass(), Done.class);
         table.builtInUnlessRegistered(83, StatusReply.class, new SuccessSerializer());
         table.builtIn(LibrarySerializer.ID, ThirdPartyCollectionType.class, new LibrarySerializer(limits.counts()));

@@ -103,7 +103,7 @@ final class ClassNames {
                         .map(outer -> outer + rest)
                         .toList();
                 prefix += "$";
-            } catch (ClassNotFoundException | LinkageError e) {
+            } catch (ClassNotFoundException | LinkageError _) {
                 prefix += "."; // It is a package, or a class that no longer exists.
             }
         }

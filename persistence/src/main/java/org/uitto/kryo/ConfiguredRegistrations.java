@@ -140,7 +140,7 @@ record ConfiguredRegistrations(ClassLoader classLoader, RegistrationTableBuilder
         }
         try {
             return Optional.of(Class.forName(name, false, classLoader));
-        } catch (ClassNotFoundException | LinkageError e) {
+        } catch (ClassNotFoundException | LinkageError _) {
             return Optional.empty();
         }
     }

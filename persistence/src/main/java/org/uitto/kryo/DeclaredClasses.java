@@ -107,7 +107,7 @@ final class DeclaredClasses {
             if (isNamed) {
                 found.add(type);
             }
-        } catch (LinkageError | TypeNotPresentException e) {
+        } catch (LinkageError | TypeNotPresentException _) {
             // It needs an absent library, so no value has this class.
         }
     }

@@ -116,7 +116,7 @@ public final class KryoCodec implements Extension {
 
     /** Returns the name that identifies a class without an explicit id, which a rename with {@link Formerly} does not change. */
     public static String firstNameOf(Class<?> type) {
-        return ClassNames.of(type).get(0);
+        return ClassNames.of(type).getFirst();
     }
 
     /** Returns the name of the class with this id, or the id if no class has it. */
@@ -350,7 +350,7 @@ public final class KryoCodec implements Extension {
         try {
             new UittoKryo(schemas, limits, classLoader).getDefaultSerializer(type);
             return true;
-        } catch (RuntimeException | LinkageError e) {
+        } catch (RuntimeException | LinkageError _) {
             return false;
         }
     }
@@ -383,7 +383,7 @@ public final class KryoCodec implements Extension {
             }
             choice = "Pekko binds " + type.getName() + " to "
                     + serializer.getClass().getName();
-        } catch (Exception e) {
+        } catch (Exception _) {
             choice = "Pekko has no serializer for " + type.getName();
         }
         return Optional.of(choice + ". Let it, or the sealed interface it belongs to, extend "

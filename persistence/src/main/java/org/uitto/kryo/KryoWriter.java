@@ -139,6 +139,6 @@ final class KryoWriter {
 
     /** Returns a registration that names the class of a delegated payload in an error. */
     private static RegisteredType delegated(Object value) {
-        return new RegisteredType(value.getClass(), DelegatingSerializer.ID, kryo -> new DelegatingSerializer(), "");
+        return new RegisteredType(value.getClass(), DelegatingSerializer.ID, _ -> new DelegatingSerializer(), "");
     }
 }

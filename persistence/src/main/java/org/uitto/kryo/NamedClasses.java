@@ -77,7 +77,7 @@ final class NamedClasses implements RegistrationTable.Names {
         explicit.all().stream()
                 .filter(each -> each.id() >= RegisteredType.FIRST_UITTO_ID && each.id() < RegisteredType.FIRST_USER_ID)
                 .forEach(each -> uittoPackages
-                        .computeIfAbsent(sourceOf(each.type()), source -> new HashSet<>())
+                        .computeIfAbsent(sourceOf(each.type()), _ -> new HashSet<>())
                         .add(each.type().getPackageName()));
         this.configured = new ArrayList<>(withoutId);
         formerIds.forEach(former -> configured.add(former.type()));
@@ -167,7 +167,7 @@ final class NamedClasses implements RegistrationTable.Names {
 
     /** Returns the serializable classes that {@code code} uses and that a search may miss. */
     List<Class<?>> unlistedClassesOf(Class<?> code) {
-        return unlisted.computeIfAbsent(code, same -> {
+        return unlisted.computeIfAbsent(code, _ -> {
             List<Class<?>> found = new ArrayList<>(serializableNestMatesOf(code));
             if (!ClassPathIndex.lists(code)) {
                 ReferencedClasses referenced = new ReferencedClasses();
@@ -206,7 +206,7 @@ final class NamedClasses implements RegistrationTable.Names {
         Map<Integer, List<RegisteredType>> added = DeclaredClasses.by(ofApplication, explicit, true).stream()
                 .filter(type -> !byClass.containsKey(type) && !conflicts.containsKey(type) && !isOfUitto(type))
                 .sorted(Comparator.comparing(Class::getName))
-                .map(type -> named(type, ClassNames.of(type).get(0)))
+                .map(type -> named(type, ClassNames.of(type).getFirst()))
                 .collect(Collectors.groupingBy(RegisteredType::id));
         Map<Integer, RegisteredType> byId = new HashMap<>();
         formerIds.forEach(former -> byId.put(former.id(), former));
@@ -218,7 +218,7 @@ final class NamedClasses implements RegistrationTable.Names {
                 byClass.put(rivals.get(0).type(), rivals.get(0));
             } else {
                 String conflict = conflictsById.computeIfAbsent(
-                        id, same -> describe(owner == null ? rivals.get(1) : owner, rivals.get(0)));
+                        id, _ -> describe(owner == null ? rivals.get(1) : owner, rivals.get(0)));
                 rivals.forEach(rival -> conflicts.put(rival.type(), conflict));
             }
         });
@@ -244,7 +244,7 @@ final class NamedClasses implements RegistrationTable.Names {
                 .collect(Collectors.groupingBy(RegisteredType::id))
                 .forEach((id, rivals) -> {
                     if (rivals.size() == 1 && !conflictsById.containsKey(id)) {
-                        byId.putIfAbsent(id, rivals.get(0));
+                        byId.putIfAbsent(id, rivals.getFirst());
                     }
                 });
     }

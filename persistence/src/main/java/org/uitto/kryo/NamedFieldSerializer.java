@@ -98,11 +98,11 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
                         && Modifier.isFinal(field.getModifiers()))
                 .toList();
         try {
-            Object found = own.size() == 1 && own.get(0).trySetAccessible()
-                    ? own.get(0).get(null)
+            Object found = own.size() == 1 && own.getFirst().trySetAccessible()
+                    ? own.getFirst().get(null)
                     : null;
             return found != null && found.getClass() == type ? (T) found : null;
-        } catch (IllegalAccessException e) {
+        } catch (IllegalAccessException _) {
             return null;
         }
     }

@@ -124,7 +124,7 @@ final class ReadPlanCache {
         }
         List<Successor> found = successors.computeIfAbsent(
                 new SuccessorKey(schemas, visible, visible.size()),
-                key -> visible.removals().successorsIn(written, own, schemas.all()).stream()
+                _ -> visible.removals().successorsIn(written, own, schemas.all()).stream()
                         .filter(each -> !removals.isAccepted(
                                 written.id(), each.removed().name(), visible))
                         .toList());

@@ -57,7 +57,7 @@ final class RegisteredLibrarySerializer extends Serializer<Object> {
         Serializer<Object> earlier;
         try {
             earlier = kryo.getDefaultSerializer(type);
-        } catch (ConfigurationException e) {
+        } catch (ConfigurationException _) {
             earlier = null; // Earlier versions refused the registration, so there is no such data.
         }
         this.byFields = earlier;
@@ -103,7 +103,7 @@ final class RegisteredLibrarySerializer extends Serializer<Object> {
         try {
             AskHome.suspended(write);
             return true;
-        } catch (KryoException e) {
+        } catch (KryoException _) {
             return false;
         }
     }

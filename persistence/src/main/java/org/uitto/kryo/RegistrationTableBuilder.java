@@ -96,7 +96,7 @@ final class RegistrationTableBuilder implements KryoRegistrations {
 
     @Override
     public <T> void register(Class<T> type, int id, Serializer<? super T> serializer) {
-        put(type, id, kryo -> serializer);
+        put(type, id, _ -> serializer);
     }
 
     @Override
@@ -116,7 +116,7 @@ final class RegistrationTableBuilder implements KryoRegistrations {
     public <K, V, M extends Map<?, ?>> void registerMap(Class<M> type, int id, Function<Map<K, V>, ? extends M> maker) {
         MapSerializer layout = new MapSerializer(limits.counts(), LinkedHashMap::new, entries ->
                 (Map<Object, Object>) maker.apply((Map<K, V>) (Map<?, ?>) entries));
-        put(type, id, kryo -> layout);
+        put(type, id, _ -> layout);
     }
 
     @Override
@@ -131,7 +131,7 @@ final class RegistrationTableBuilder implements KryoRegistrations {
 
     /** Registers a type of the JDK or of Pekko under an id below {@link RegisteredType#FIRST_UITTO_ID}. */
     void builtIn(int id, Class<?> type, Serializer<?> serializer) {
-        add(new RegisteredType(type, id, kryo -> serializer, BUILT_IN));
+        add(new RegisteredType(type, id, _ -> serializer, BUILT_IN));
     }
 
     /**

@@ -151,7 +151,7 @@ public final class SerializerBindings {
                     ? Optional.of(serialization().serializerFor(type))
                             .filter(serializer -> !(serializer instanceof DisabledJavaSerializer))
                     : Optional.empty();
-        } catch (NotSerializableException e) {
+        } catch (NotSerializableException _) {
             return Optional.empty();
         }
     }
@@ -327,7 +327,7 @@ public final class SerializerBindings {
             return Optional.ofNullable(boundTo(type))
                     .flatMap(JacksonMapper::of)
                     .map(mapper -> JacksonVersionCheck.presenceOf(omission.part(), type, mapper));
-        } catch (ClassNotFoundException e) {
+        } catch (ClassNotFoundException _) {
             return Optional.of(JacksonVersionCheck.Presence.UNKNOWN);
         }
     }

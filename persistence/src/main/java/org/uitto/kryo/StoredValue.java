@@ -127,7 +127,7 @@ public final class StoredValue {
         try {
             value(codec, differences);
             return differences.classNames();
-        } catch (KryoSerializationException e) {
+        } catch (KryoSerializationException _) {
             return namesIn(differences, codec);
         }
     }
@@ -139,7 +139,7 @@ public final class StoredValue {
      * @param kept receives the classes whose other versions must stay
      */
     public @Nullable RestingValue rewrite(KryoCodec codec, Set<String> rewritten, Set<String> kept) {
-        return rewrite(codec, rewritten, kept, new VersionDifferences<>(), error -> {});
+        return rewrite(codec, rewritten, kept, new VersionDifferences<>(), _ -> {});
     }
 
     /**
@@ -200,7 +200,7 @@ public final class StoredValue {
     private void requireRepeatable(StoredValue current, KryoCodec codec) throws UnreadableBytesException {
         if (!equals(current)
                 && DelegatingSerializer.propertiesOf(bytes, codec.bindings()).isPresent()) {
-            codec.bindings().requireRepeatable(className(codec), () -> value(codec, omission -> {}));
+            codec.bindings().requireRepeatable(className(codec), () -> value(codec, _ -> {}));
         }
     }
 

@@ -36,7 +36,7 @@ final class Addresses {
             InetAddress address =
                     InetAddress.getByName(host); // A host in brackets is parsed as a literal and never looked up.
             return address.isLoopbackAddress() ? "127.0.0.1" : address.getHostAddress();
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return host;
         }
     }

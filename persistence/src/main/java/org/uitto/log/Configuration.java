@@ -96,7 +96,7 @@ public record Configuration(
      * @throws IllegalArgumentException if there are none
      */
     public static Configuration of(Collection<NodeId> voters) {
-        return of(voters.stream().collect(Collectors.toMap(voter -> voter, voter -> Member.UNKNOWN)));
+        return of(voters.stream().collect(Collectors.toMap(voter -> voter, _ -> Member.UNKNOWN)));
     }
 
     /**

@@ -83,7 +83,7 @@ public record GroupIdentity(long value) {
             return EntryMetadata.ofBytes(body, 0, body.length)
                     .get(EntryMetadata.GROUP_IDENTITY)
                     .flatMap(GroupIdentity::ofBytes);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

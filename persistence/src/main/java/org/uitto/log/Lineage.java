@@ -67,7 +67,7 @@ public record Lineage(List<History> histories) {
 
     /** Returns the current history; the lineage must be {@linkplain #isKnown() known}. */
     public History current() {
-        return histories.get(histories.size() - 1);
+        return histories.getLast();
     }
 
     /** Returns the id of the current history, or {@link #NO_ID}. */

@@ -89,7 +89,7 @@ public sealed interface LogMutation {
 
         /** Returns the position of the log's last entry after this mutation. */
         public LogPosition last() {
-            return batches.get(batches.size() - 1).last();
+            return batches.getLast().last();
         }
 
         @Override

@@ -51,7 +51,7 @@ public final class OwnedFolder {
     private static Optional<String> read(Path file) throws IOException {
         try {
             return Optional.of(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Optional.empty();
         }
     }

@@ -78,7 +78,7 @@ enum JvmHeap implements Heap {
             HotSpotDiagnosticMXBean options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
             return options != null
                     && Boolean.parseBoolean(options.getVMOption(option).getValue());
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false; // This JVM has no such option.
         }
     }

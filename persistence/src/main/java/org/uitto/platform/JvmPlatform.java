@@ -31,7 +31,7 @@ enum JvmPlatform implements Platform {
     @Override
     public Optional<Heap> heap() {
         // A runtime image that was built with jlink may lack the module.
-        return ModuleLayer.boot().findModule("jdk.management").map(module -> JvmHeap.INSTANCE);
+        return ModuleLayer.boot().findModule("jdk.management").map(_ -> JvmHeap.INSTANCE);
     }
 
     @Override

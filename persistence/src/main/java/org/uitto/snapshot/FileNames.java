@@ -64,7 +64,7 @@ final class FileNames {
             ParsedName named = new ParsedName(name.substring(0, form.end(1)), key);
             return Optional.of(named)
                     .filter(found -> snapshot(found.stem(), key).equals(name));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

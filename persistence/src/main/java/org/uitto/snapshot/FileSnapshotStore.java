@@ -161,8 +161,8 @@ public final class FileSnapshotStore extends SnapshotStore {
         }
         try {
             CompletableFuture.allOf(pending)
-                    .handle((done, failure) -> true)
-                    .thenCombine(opened, (isDone, store) -> store)
+                    .handle((_, _) -> true)
+                    .thenCombine(opened, (_, store) -> store)
                     .get(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .close();
         } catch (ExecutionException e) {
@@ -215,7 +215,7 @@ public final class FileSnapshotStore extends SnapshotStore {
     @Override
     public Future<Void> doDeleteAsync(SnapshotMetadata metadata) {
         if (metadata.equals(failedSave)) {
-            return delete(metadata.persistenceId(), key -> false);
+            return delete(metadata.persistenceId(), _ -> false);
         }
         return delete(
                 metadata.persistenceId(),
@@ -249,12 +249,12 @@ public final class FileSnapshotStore extends SnapshotStore {
         CompletableFuture<SnapshotFiles> files = opened();
         synchronized (lastByPersistenceId) {
             CompletableFuture<?> before = lastByPersistenceId.getOrDefault(persistenceId, files);
-            done = before.handle((result, failure) -> true)
-                    .thenCombine(files, (ignored, store) -> store)
+            done = before.handle((_, _) -> true)
+                    .thenCombine(files, (_, store) -> store)
                     .thenApplyAsync(store -> perform(store, task), ioDispatcher);
             lastByPersistenceId.put(persistenceId, done);
         }
-        return FutureConverters.asScala(done.whenComplete((result, failure) -> forget(persistenceId, done)));
+        return FutureConverters.asScala(done.whenComplete((_, _) -> forget(persistenceId, done)));
     }
 
     private void forget(String persistenceId, CompletableFuture<?> done) {

@@ -216,7 +216,7 @@ final class SnapshotFiles implements Closeable {
             try (DataFile file = folder.openForReading(name)) {
                 return Optional.of(
                         search.withFound(path, new StoredSnapshot(key, format.read(file, persistenceId, key))));
-            } catch (NoSuchFileException e) {
+            } catch (NoSuchFileException _) {
                 if (!index.contains(stem, key)) {
                     return Optional.empty();
                 }

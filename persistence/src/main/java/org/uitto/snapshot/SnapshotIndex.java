@@ -15,7 +15,7 @@ final class SnapshotIndex {
 
     synchronized void add(String stem, SnapshotKey key) {
         keysByStem
-                .computeIfAbsent(stem, first -> new TreeSet<>(SnapshotKey.OLDEST_FIRST))
+                .computeIfAbsent(stem, _ -> new TreeSet<>(SnapshotKey.OLDEST_FIRST))
                 .add(key);
         highestSaveNumber = Math.max(highestSaveNumber, key.saveNumber());
     }

@@ -52,7 +52,7 @@ record SnapshotSearch(List<Skipped> skipped, Optional<StoredSnapshot> found, Str
 
     /** Returns the warning about skipped snapshots, if there are any. */
     Optional<String> warning(String persistenceId) {
-        return found.filter(used -> !skipped.isEmpty())
+        return found.filter(_ -> !skipped.isEmpty())
                 .map(used -> "Skipped corrupt snapshots of persistence id \"" + persistenceId + "\": " + list()
                         + ". Used instead: " + foundPath + ", sequence number "
                         + used.key().sequenceNr() + ", saved at "

@@ -49,14 +49,14 @@ class JournalWatchTest {
 
     private Directory disk() throws IOException {
         Directory real = new FileDirectory(folder);
-        return (Directory) proxy(Directory.class, (proxy, method, arguments) -> {
+        return (Directory) proxy(Directory.class, (_, method, arguments) -> {
             Object result = invoke(real, method, arguments);
             return result instanceof DataFile file ? file(file) : result;
         });
     }
 
     private Object file(DataFile real) {
-        return proxy(DataFile.class, (proxy, method, arguments) -> {
+        return proxy(DataFile.class, (_, method, arguments) -> {
             if (fsyncFails && method.getName().equals("force")) {
                 throw new IOException("Input/output error");
             }
@@ -88,7 +88,7 @@ class JournalWatchTest {
         List<Long> tookNanos = new CopyOnWriteArrayList<>();
         Runnable end = watch.onWritten(tookNanos::add);
         JournalWriter writer = new JournalWriter(
-                "here", chores -> SegmentStore.open(disk(), SETTINGS, chores, warning -> {}), Runnable::run, watch);
+                "here", chores -> SegmentStore.open(disk(), SETTINGS, chores, _ -> {}), Runnable::run, watch);
         writer.start();
 
         write(writer, 1).join();

@@ -40,10 +40,7 @@ final class KilledWriter {
     /** Opens a journal without checking its owner. */
     static SegmentStore openIgnoringOwner(Path folder) throws IOException {
         return SegmentStore.open(
-                new FileDirectory(folder),
-                new StoreSettings("", new UUID(7, 8), 64 << 10, 0),
-                Runnable::run,
-                warning -> {});
+                new FileDirectory(folder), new StoreSettings("", new UUID(7, 8), 64 << 10, 0), Runnable::run, _ -> {});
     }
 
     static String persistenceId(int id) {

@@ -96,7 +96,7 @@ final class RealDiskFaultsTest {
                         message.contains("No space in " + journal) && message.contains("uitto.journal.reserve"),
                         message);
                 assertTrue(Files.getFileStore(folder).getUsableSpace() >= RESERVE_BYTES, "the reserve is left");
-                assertTrue(warnings.get(warnings.size() - 1).startsWith("The journal is full"), warnings::toString);
+                assertTrue(warnings.getLast().startsWith("The journal is full"), warnings::toString);
                 assertHasWhatWasAcknowledged(store);
                 long before = acknowledged[0];
 
@@ -104,8 +104,7 @@ final class RealDiskFaultsTest {
                 while (acknowledged[0] < before + before / 2) {
                     assertEquals(Optional.empty(), write(store));
                 }
-                assertTrue(
-                        warnings.get(warnings.size() - 1).startsWith("There is free space again"), warnings::toString);
+                assertTrue(warnings.getLast().startsWith("There is free space again"), warnings::toString);
             }
             try (SegmentStore store = open(journal)) {
                 assertHasWhatWasAcknowledged(store);

@@ -68,15 +68,13 @@ final class Recorder extends AbstractPersistentActor {
                     client = sender();
                     persist(command.event(), this::tellClient);
                 })
-                .match(
-                        Read.class,
-                        command -> sender().tell(new Contents(List.copyOf(events), lastSequenceNr()), self()))
+                .match(Read.class, _ -> sender().tell(new Contents(List.copyOf(events), lastSequenceNr()), self()))
                 .match(DeleteTo.class, command -> {
                     client = sender();
                     deleteMessages(command.sequenceNr());
                 })
-                .match(DeleteMessagesSuccess.class, message -> tellClient(true))
-                .match(DeleteMessagesFailure.class, message -> tellClient(false))
+                .match(DeleteMessagesSuccess.class, _ -> tellClient(true))
+                .match(DeleteMessagesFailure.class, _ -> tellClient(false))
                 .build();
     }
 

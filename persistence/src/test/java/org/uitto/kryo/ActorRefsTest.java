@@ -153,14 +153,14 @@ final class ActorRefsTest {
                 here.<Messages.Small>ignoreRef(),
                 replyTo -> {
                     asked.add(new Messages.Small("a", 1, replyTo));
-                    return asked.get(0);
+                    return asked.getFirst();
                 },
                 Duration.ofSeconds(60),
                 here.scheduler());
-        byte[] full = codec.toBytes(asked.get(0));
+        byte[] full = codec.toBytes(asked.getFirst());
 
         home.enter();
-        byte[] bytes = codec.toBytes(asked.get(0));
+        byte[] bytes = codec.toBytes(asked.getFirst());
         AskHome.leave();
         seenFromThere.enter();
         Messages.Small read = (Messages.Small) theirs.fromBytes(1000, bytes, 0, bytes.length);

@@ -152,7 +152,7 @@ final class ChangedClassTest {
 
     /** A system in which the first of {@code types} has the id 2000, the next 2001 and so on; null leaves one out. */
     private static ActorSystem with(@Nullable Class<?>... types) {
-        return SYSTEMS.computeIfAbsent(Arrays.asList(types), key -> {
+        return SYSTEMS.computeIfAbsent(Arrays.asList(types), _ -> {
             StringBuilder lines = new StringBuilder("pekko.loglevel = OFF, pekko.stdout-loglevel = OFF\n");
             for (int i = 0; i < types.length; i++) {
                 Class<?> type = types[i];

@@ -47,7 +47,7 @@ final class ClassEditsTest {
     private static KryoCodec codec(Class<?>... types) {
         return KryoCodec.get(SYSTEMS.computeIfAbsent(
                 List.of(types),
-                key -> CodecTest.startSystem(IntStream.range(0, types.length)
+                _ -> CodecTest.startSystem(IntStream.range(0, types.length)
                         .mapToObj(i -> "uitto.kryo.registrations.\"" + types[i].getName() + "\" = " + (ID + i))
                         .collect(Collectors.joining("\n")))));
     }
@@ -342,7 +342,7 @@ final class ClassEditsTest {
 
             assertEquals(
                     reader == Unannotated.class ? Optional.of(true) : Optional.empty(),
-                    versions.missingMigration(id -> oldest).map(text -> text.contains("Keep net with @Formerly")));
+                    versions.missingMigration(_ -> oldest).map(text -> text.contains("Keep net with @Formerly")));
         }
     }
 

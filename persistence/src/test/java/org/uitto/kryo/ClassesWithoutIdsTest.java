@@ -78,7 +78,7 @@ final class ClassesWithoutIdsTest {
 
     private Serializer serializer(String settings) {
         systems.add(CodecTest.startSystem(settings));
-        return SerializationExtension.get(systems.get(systems.size() - 1)).findSerializerFor(new Price(0));
+        return SerializationExtension.get(systems.getLast()).findSerializerFor(new Price(0));
     }
 
     private static Written write(Serializer serializer, Object value) {
@@ -116,7 +116,7 @@ final class ClassesWithoutIdsTest {
     @Test
     void neitherWritesNorInitializesAnUndeclaredClass() {
         Serializer serializer = serializer("");
-        int id = ClassNames.hash(ClassNames.of(Undeclared.class).get(0)).id();
+        int id = ClassNames.hash(ClassNames.of(Undeclared.class).getFirst()).id();
         Written forged = new Written("" + id, List.of((byte) 1, (byte) 2));
 
         assertThrows(UnreadableBytesException.class, () -> read(serializer, forged));

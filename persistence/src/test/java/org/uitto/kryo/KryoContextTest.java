@@ -18,7 +18,7 @@ final class KryoContextTest {
     private static UittoKryo kryo() {
         RegistrationTable nothing = new RegistrationTable(Map.of(), null);
         return new UittoKryo(
-                new SchemaRegistry(nothing, type -> {}),
+                new SchemaRegistry(nothing, _ -> {}),
                 new KryoLimits(MAX_MESSAGE_BYTES, 100, 10),
                 KryoContextTest.class.getClassLoader());
     }

@@ -159,7 +159,7 @@ final class LibraryCollectionsTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 3, 40, 3_000})
     void everyCollectionIsReadBackAtAnyLengthWithOrWithoutARegistration(int length) throws Exception {
-        RoundTripComparisonRules rules = new RoundTripComparisonRules(type -> false, false, Set.of());
+        RoundTripComparisonRules rules = new RoundTripComparisonRules(_ -> false, false, Set.of());
         for (Object value : values(length)) {
             Bean bean = new Bean();
             bean.value = value;
@@ -258,7 +258,7 @@ final class LibraryCollectionsTest {
 
     @Test
     void theKeysOfAnOrderedScalaMapHaveTheBytesOfTheirCopy() throws Exception {
-        Map<Integer, String> entries = IntStream.range(0, 9).boxed().collect(Collectors.toMap(i -> i, i -> "v"));
+        Map<Integer, String> entries = IntStream.range(0, 9).boxed().collect(Collectors.toMap(i -> i, _ -> "v"));
         Object keys = scala.collection.immutable.VectorMap.from(CollectionConverters.asScala(entries))
                 .keySet();
 

@@ -176,7 +176,7 @@ final class RegistrationTest {
         @Override
         public void register(KryoRegistrations registrations) {
             registrations.register(
-                    Messages.Incremented.class, 1001, kryo -> new LeafValueSerializer<>(Nested::write, Nested::read));
+                    Messages.Incremented.class, 1001, _ -> new LeafValueSerializer<>(Nested::write, Nested::read));
         }
 
         private static KryoCodec codec() {

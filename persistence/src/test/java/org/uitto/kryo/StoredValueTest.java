@@ -112,7 +112,7 @@ final class StoredValueTest {
                 .getMessage());
         assertTrue(message.contains("had the field money") && message.contains("Restore the field cents"), message);
         assertThrows(KryoSerializationException.class, () -> readEvent(new VersionDifferences<>()));
-        assertEquals(Third.class, readEvent(omission -> {}).getClass(), "An erasure reads events of any age");
+        assertEquals(Third.class, readEvent(_ -> {}).getClass(), "An erasure reads events of any age");
         assertNull(old.rewrite(THIRD, rewritten, kept));
         assertEquals(Set.of(Third.class.getName()), kept);
     }

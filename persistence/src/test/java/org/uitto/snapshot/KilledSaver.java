@@ -59,7 +59,7 @@ final class KilledSaver {
     }
 
     private static long newest(SnapshotFiles store, int id) throws IOException {
-        Optional<StoredSnapshot> found = store.load("id" + id, key -> true);
+        Optional<StoredSnapshot> found = store.load("id" + id, _ -> true);
         return found.map(stored -> stored.key().sequenceNr()).orElse(0L);
     }
 

@@ -121,7 +121,7 @@ final class SnapshotCorruptionTest {
         saves.folder.remove(saves.file("a", 2));
 
         assertEquals(Optional.of("the first state"), saves.load("a"));
-        assertTrue(saves.warnings.get(0).contains("it is missing"), saves.warnings::toString);
+        assertTrue(saves.warnings.getFirst().contains("it is missing"), saves.warnings::toString);
     }
 
     @Test
@@ -130,7 +130,7 @@ final class SnapshotCorruptionTest {
 
         assertEquals(Optional.of("the first state"), saves.load("a"));
         assertTrue(
-                saves.warnings.get(0).contains("it is a snapshot of persistence id \"b\", not of \"a\""),
+                saves.warnings.getFirst().contains("it is a snapshot of persistence id \"b\", not of \"a\""),
                 saves.warnings::toString);
     }
 
@@ -146,7 +146,8 @@ final class SnapshotCorruptionTest {
 
             assertEquals(Optional.of("the second state"), saves.load("a"));
             assertTrue(
-                    saves.warnings.get(0).contains("its name does not match its contents"), saves.warnings::toString);
+                    saves.warnings.getFirst().contains("its name does not match its contents"),
+                    saves.warnings::toString);
             saves.store.delete("a", key -> key.sequenceNr() == 9);
         }
     }
@@ -157,7 +158,7 @@ final class SnapshotCorruptionTest {
 
         saves = saves.reopened();
 
-        assertTrue(saves.warnings.get(0).contains("simulated/copy-of-"), saves.warnings::toString);
+        assertTrue(saves.warnings.getFirst().contains("simulated/copy-of-"), saves.warnings::toString);
         assertEquals(Optional.of("the second state"), saves.load("a"));
     }
 
@@ -171,7 +172,8 @@ final class SnapshotCorruptionTest {
 
         assertEquals(Optional.of("the first state"), saves.load("a"));
         assertTrue(
-                saves.warnings.get(0).contains("it belongs to another store, whose id is"), saves.warnings::toString);
+                saves.warnings.getFirst().contains("it belongs to another store, whose id is"),
+                saves.warnings::toString);
     }
 
     @Test

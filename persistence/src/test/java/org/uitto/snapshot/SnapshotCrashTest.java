@@ -160,7 +160,7 @@ final class SnapshotCrashTest {
             StoreFixture saves;
             try {
                 saves = new StoreFixture(folder);
-            } catch (IOException e) {
+            } catch (IOException _) {
                 continue;
             }
             Script script = new Script();

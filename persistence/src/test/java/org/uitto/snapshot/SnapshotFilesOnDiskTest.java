@@ -72,7 +72,7 @@ final class SnapshotFilesOnDiskTest {
             store.delete("a", key -> key.sequenceNr() == 1);
         }
         try (SnapshotFiles store = open()) {
-            StoredSnapshot found = store.load("a", key -> true).orElseThrow();
+            StoredSnapshot found = store.load("a", _ -> true).orElseThrow();
 
             assertEquals(new SnapshotKey(2, 2, 2), found.key());
             assertArrayEquals(large, found.content().body());
@@ -119,7 +119,7 @@ final class SnapshotFilesOnDiskTest {
             }
             assertEquals(
                     Optional.of(300L),
-                    store.load("a", key -> true).map(found -> found.key().sequenceNr()));
+                    store.load("a", _ -> true).map(found -> found.key().sequenceNr()));
         } finally {
             isDone.set(true);
             readers.shutdown();
@@ -138,7 +138,7 @@ final class SnapshotFilesOnDiskTest {
     private static long readUntil(AtomicBoolean isDone, SnapshotFiles store) throws IOException {
         long last = 0;
         do {
-            StoredSnapshot found = store.load("a", key -> true).orElseThrow();
+            StoredSnapshot found = store.load("a", _ -> true).orElseThrow();
             long sequenceNr = found.key().sequenceNr();
             assertTrue(sequenceNr >= last, sequenceNr + " after " + last);
             assertArrayEquals(state(sequenceNr).body(), found.content().body());

@@ -67,7 +67,7 @@ final class SnapshotFilesTest {
         assertEquals(Optional.of("a3"), saves.load("a"));
         assertEquals(Optional.of("b5"), saves.load("b"));
         assertEquals(8, saves.folder.snapshots().size());
-        saves.store.delete("a", key -> true);
+        saves.store.delete("a", _ -> true);
         assertEquals(Optional.empty(), saves.reopened().load("a"));
     }
 

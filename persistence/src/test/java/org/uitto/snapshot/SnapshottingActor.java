@@ -48,7 +48,7 @@ final class SnapshottingActor extends AbstractPersistentActor {
                     offered = state;
                 })
                 .match(String.class, event -> state = event)
-                .matchAny(done -> client.tell(new Recovered(state, Optional.ofNullable(offered)), self()))
+                .matchAny(_ -> client.tell(new Recovered(state, Optional.ofNullable(offered)), self()))
                 .build();
     }
 

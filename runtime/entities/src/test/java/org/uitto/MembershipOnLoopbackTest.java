@@ -308,6 +308,6 @@ class MembershipOnLoopbackTest {
         }
         cluster.stop(third.value());
 
-        assertEquals(2, increment(cluster.system(moving.get(0))));
+        assertEquals(2, increment(cluster.system(moving.getFirst())));
     }
 }

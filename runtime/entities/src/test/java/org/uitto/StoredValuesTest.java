@@ -140,12 +140,12 @@ class StoredValuesTest {
 
         @Override
         protected CommandHandler<Order, String, Unchecked> commandHandler() {
-            return (state, order) -> Effect().persist(order.text()).thenReply(order.replyTo(), after -> "ok");
+            return (_, order) -> Effect().persist(order.text()).thenReply(order.replyTo(), _ -> "ok");
         }
 
         @Override
         protected EventHandler<Unchecked, String> eventHandler() {
-            return (state, text) -> new Unchecked(text.equals("lambda") ? (Supplier<String>) () -> text : text);
+            return (_, text) -> new Unchecked(text.equals("lambda") ? (Supplier<String>) () -> text : text);
         }
     }
 
@@ -160,7 +160,7 @@ class StoredValuesTest {
         ActorSystem<Void> node = cluster.startNode("a");
         Raft.get(node).start(ReplicatedActor.of("notes", Notes::new));
         Raft.get(node).start(ReplicatedActor.of("unchecked", UncheckedNotes::new));
-        ClusterSharding.get(node).init(Entity.of(KEY, context -> new Notes()));
+        ClusterSharding.get(node).init(Entity.of(KEY, _ -> new Notes()));
         client = cluster.startClient("client");
     }
 

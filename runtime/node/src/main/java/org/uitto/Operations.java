@@ -442,7 +442,7 @@ public final class Operations {
                 .thenCompose(wouldKeep -> wouldKeep
                         ? transferLeadership(
                                         group.value(), Optional.of(own.group().node()), timeout)
-                                .thenApply(outcome -> true)
+                                .thenApply(_ -> true)
                         : CompletableFuture.completedFuture(false));
     }
 

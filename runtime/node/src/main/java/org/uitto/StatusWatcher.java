@@ -79,7 +79,7 @@ final class StatusWatcher extends AbstractBehavior<StatusWatcher.Input> {
                 .onMessageEquals(Poll.INSTANCE, this::onPoll)
                 .onMessage(StatusReceived.class, this::onStatus)
                 .onMessage(RoleChangeReceived.class, this::onRoleChange)
-                .onSignal(Terminated.class, signal -> Behaviors.stopped())
+                .onSignal(Terminated.class, _ -> Behaviors.stopped())
                 .build();
     }
 

@@ -114,7 +114,7 @@ class GroupIsolationTest extends LoopbackGroups {
         protected CommandHandler<Counter.Command, Counter.Incremented, Counter.State> commandHandler() {
             return newCommandHandlerBuilder()
                     .forAnyState()
-                    .onCommand(Counter.Increment.class, (state, command) -> {
+                    .onCommand(Counter.Increment.class, (_, command) -> {
                         pass(handling);
                         return Effect()
                                 .persist(new Counter.Incremented(command.by()))

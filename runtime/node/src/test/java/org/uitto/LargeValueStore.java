@@ -51,7 +51,7 @@ public final class LargeValueStore
                 .forAnyState()
                 .onCommand(
                         Put.class,
-                        (state, command) -> Effect()
+                        (_, command) -> Effect()
                                 .persist(new Stored(command.key(), command.value()))
                                 .thenReply(
                                         command.replyTo(),
@@ -60,7 +60,7 @@ public final class LargeValueStore
                         Swap.class,
                         (state, command) -> Effect()
                                 .persist(new Stored(command.key(), command.value()))
-                                .thenReply(command.replyTo(), after -> state.at(command.key())))
+                                .thenReply(command.replyTo(), _ -> state.at(command.key())))
                 .onCommand(Get.class, (state, command) -> Effect().reply(command.replyTo(), state.at(command.key())))
                 .build();
     }

@@ -31,7 +31,7 @@ class ProtocolEventPublisherTest {
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");
 
-    private final ProtocolEventPublisher tap = new ProtocolEventPublisher(changed -> {});
+    private final ProtocolEventPublisher tap = new ProtocolEventPublisher(_ -> {});
     private final RoleObserver observer = tap.observer(GROUP, A);
     private final List<ProtocolEvent> events = new ArrayList<>();
 

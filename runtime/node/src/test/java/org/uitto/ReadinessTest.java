@@ -68,7 +68,7 @@ class ReadinessTest {
             Raft.get(a).start(ReplicatedActor.of("one", Counter::new));
             List<String> alone = of(a).reasons();
             assertEquals(1, alone.size());
-            assertTrue(alone.get(0).startsWith("one: "), alone::toString);
+            assertTrue(alone.getFirst().startsWith("one: "), alone::toString);
 
             ActorSystem<Void> b = cluster.startNode("b");
             ActorSystem<Void> c = cluster.startNode("c");

@@ -124,7 +124,7 @@ class RemotelyStoppedActorsTest {
         return Adapter.toClassic(node)
                 .actorSelection("/system/uitto-group-counter~*")
                 .resolveOne(TIMEOUT)
-                .handle((found, failure) -> Optional.ofNullable(found))
+                .handle((found, _) -> Optional.ofNullable(found))
                 .toCompletableFuture()
                 .get();
     }

@@ -75,7 +75,7 @@ class StateComparisonTest {
                     .forAnyState()
                     .onCommand(
                             Counter.Increment.class,
-                            (state, command) -> Effect()
+                            (_, command) -> Effect()
                                     .persist(new Counter.Incremented(command.by()))
                                     .thenReply(command.replyTo(), Counter.State::value))
                     .onCommand(
@@ -148,7 +148,7 @@ class StateComparisonTest {
             }
             throw new AssertionError("no leader");
         });
-        return leaders.get(0);
+        return leaders.getFirst();
     }
 
     private static void eventually(ThrowingRunnable check) {

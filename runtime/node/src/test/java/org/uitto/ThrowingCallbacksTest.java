@@ -120,14 +120,14 @@ class ThrowingCallbacksTest {
         @Override
         @SuppressWarnings("NullAway") // A null reply is one of the faults.
         protected CommandHandler<Step, Stepped, Steps> commandHandler() {
-            return (state, step) -> {
+            return (_, step) -> {
                 Steps asked = new Steps(0, step.place, step.thrown);
                 if (step.replyTo.equals(node().ignoreRef())) {
                     TIMER_FIRED.release();
                 }
                 asked.raiseAt(Place.COMMAND_HANDLER);
                 if (step.place == Place.REPLY_FUNCTION_WITHOUT_EVENTS || step.place == Place.NULL_REPLY) {
-                    return Effect().none().thenReply(step.replyTo, after -> {
+                    return Effect().none().thenReply(step.replyTo, _ -> {
                         asked.raiseAt(Place.REPLY_FUNCTION_WITHOUT_EVENTS);
                         return null;
                     });
@@ -153,7 +153,7 @@ class ThrowingCallbacksTest {
         @Override
         protected SignalHandler<Steps> signalHandler() {
             return newSignalHandlerBuilder()
-                    .onSignal(ReplicaSignal.Applied.class, (state, applied) -> state.raiseAt(Place.SIGNAL_HANDLER))
+                    .onSignal(ReplicaSignal.Applied.class, (state, _) -> state.raiseAt(Place.SIGNAL_HANDLER))
                     .build();
         }
 

@@ -32,11 +32,11 @@ public final class Counter extends ReplicatedBehavior<Counter.Command, Counter.I
                 .forAnyState()
                 .onCommand(
                         Increment.class,
-                        (state, command) -> Effect()
+                        (_, command) -> Effect()
                                 .persist(new Incremented(command.by()))
                                 .thenReply(command.replyTo(), State::value))
                 .onCommand(GetValue.class, (state, command) -> Effect().reply(command.replyTo(), state.value()))
-                .onCommand(Fail.class, (state, command) -> {
+                .onCommand(Fail.class, (_, _) -> {
                     throw new IllegalArgumentException("as asked");
                 })
                 .build();

@@ -90,7 +90,7 @@ class PekkoComparisonTest {
     }
 
     private static ActorSystem<Void> system(String name) {
-        return SYSTEMS.computeIfAbsent(name, absent -> uitto.startClient());
+        return SYSTEMS.computeIfAbsent(name, _ -> uitto.startClient());
     }
 
     private static void assertSameOutcome(Script script, Outcome onPekko, Outcome onUitto) {
@@ -129,7 +129,7 @@ class PekkoComparisonTest {
 
     private static String eventsAndReply(Script script, Platform platform) throws Exception {
         Outcome outcome = ScriptRun.runAll(List.of(script), platform, platform.node(), platform.node())
-                .get(0);
+                .getFirst();
         return Stream.concat(outcome.events().stream(), outcome.asks().stream())
                 .map(text -> text.replaceFirst(" .*", ""))
                 .collect(Collectors.joining(" "));

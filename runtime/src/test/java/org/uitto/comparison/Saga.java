@@ -148,7 +148,7 @@ public final class Saga extends EventSourcedBehavior<Command, Progress, History>
                 .onCommand(Get.class, (history, get) -> Effect().reply(get.replyTo(), history))
                 .onCommand(
                         Goodbye.class,
-                        goodbye -> Effect()
+                        _ -> Effect()
                                 .none()
                                 .thenRun(() -> trace.accept("goodbye"))
                                 .thenStop())
@@ -165,10 +165,10 @@ public final class Saga extends EventSourcedBehavior<Command, Progress, History>
                     work(history);
                 })
                 .onSignal(PostStop.instance(), history -> trace.accept("stopped " + history))
-                .onSignal(Terminated.class, (history, terminated) -> adapter.tell("terminated"))
+                .onSignal(Terminated.class, (_, _) -> adapter.tell("terminated"))
                 .onSignal(
                         ChildFailed.class,
-                        (history, failed) ->
+                        (_, failed) ->
                                 adapter.tell(String.valueOf(failed.getCause().getMessage())))
                 .build();
     }
@@ -220,7 +220,7 @@ public final class Saga extends EventSourcedBehavior<Command, Progress, History>
             case PIPE ->
                 context.pipeToSelf(
                         CompletableFuture.failedFuture(new TestException("piped")),
-                        (value, failure) -> new Finish(String.valueOf(failure.getMessage())));
+                        (_, failure) -> new Finish(String.valueOf(failure.getMessage())));
             case ADAPTER -> worker.tell(adapter);
             case ASK ->
                 context.ask(
@@ -228,7 +228,7 @@ public final class Saga extends EventSourcedBehavior<Command, Progress, History>
                         worker,
                         Duration.ofMinutes(1),
                         replyTo -> replyTo,
-                        (reply, failure) -> new Finish("asked " + reply));
+                        (reply, _) -> new Finish("asked " + reply));
             case WATCH, WATCH_WITH, FAILED_CHILD -> endChild(task, finish);
             case WAIT, STOP, PASSIVATE -> {}
         }

@@ -91,7 +91,7 @@ public final class SagaProtocol {
         }
 
         public int last() {
-            return numbers.get(numbers.size() - 1);
+            return numbers.getLast();
         }
     }
 }

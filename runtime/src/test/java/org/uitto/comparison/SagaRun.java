@@ -38,7 +38,7 @@ final class SagaRun {
     }
 
     private List<String> traceOf(String id) {
-        return traces.computeIfAbsent(id, first -> new CopyOnWriteArrayList<>());
+        return traces.computeIfAbsent(id, _ -> new CopyOnWriteArrayList<>());
     }
 
     /** Runs every task twice in a random order, and returns what the entity has done and replied. */
@@ -102,6 +102,6 @@ final class SagaRun {
     }
 
     private void await(String id, String action, int count) {
-        waitAtMost(TIMEOUT).until(() -> traceOf(id), trace -> count(id, action) >= count);
+        waitAtMost(TIMEOUT).until(() -> traceOf(id), _ -> count(id, action) >= count);
     }
 }

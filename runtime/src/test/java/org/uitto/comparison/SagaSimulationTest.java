@@ -162,7 +162,7 @@ class SagaSimulationTest {
     }
 
     private Set<String> traceOf(String id) {
-        return traces.computeIfAbsent(id, first -> new HashSet<>());
+        return traces.computeIfAbsent(id, _ -> new HashSet<>());
     }
 
     private void simulate(long seed, Variant variant, Consumer<ScriptedRun<EntityCommand<Command>>> script) {

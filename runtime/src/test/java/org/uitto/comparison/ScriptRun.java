@@ -136,7 +136,7 @@ final class ScriptRun {
     /** Repeats a read until the entity has replied to one. */
     private void awaitEntity() {
         List<CompletableFuture<String>> reads = new ArrayList<>();
-        recipients.get(0).awaitAssert(TIMEOUT, RETRY_INTERVAL, () -> {
+        recipients.getFirst().awaitAssert(TIMEOUT, RETRY_INTERVAL, () -> {
             reads.add(askState());
             assertTrue(
                     reads.stream().anyMatch(read -> read.isDone() && !read.isCompletedExceptionally()),

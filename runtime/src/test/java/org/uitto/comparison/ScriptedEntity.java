@@ -112,7 +112,7 @@ public final class ScriptedEntity extends EventSourcedBehavior<Command, Event, S
                                     ? new Protocol.Toggled(label, targets)
                                     : new Protocol.Changed(label, step.action() == Action.PERSIST));
                     effect = events.size() == 1
-                            ? Effect().persist(events.get(0))
+                            ? Effect().persist(events.getFirst())
                             : Effect().persist(events);
                 }
                 case UNHANDLED -> effect = Effect().unhandled();
@@ -123,7 +123,7 @@ public final class ScriptedEntity extends EventSourcedBehavior<Command, Event, S
                 case THEN_REPLY, THEN_REPLY_THROW -> {
                     if (!targets.isEmpty()) {
                         return effect.thenReply(
-                                targets.get(0),
+                                targets.getFirst(),
                                 after -> step.action() == Action.THEN_REPLY ? describe(label, after) : fail(label));
                     }
                 }

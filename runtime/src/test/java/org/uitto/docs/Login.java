@@ -34,11 +34,11 @@ final class Login extends ReplicatedBehavior<Login.SetEmail, Login.State, Login.
 
     @Override
     protected CommandHandler<SetEmail, State, State> commandHandler() {
-        return (login, set) -> Effect().persist(new State(set.email())).thenReply(set.replyTo(), after -> Done.done());
+        return (_, set) -> Effect().persist(new State(set.email())).thenReply(set.replyTo(), _ -> Done.done());
     }
 
     @Override
     protected EventHandler<State, State> eventHandler() {
-        return (before, after) -> after;
+        return (_, after) -> after;
     }
 }

@@ -24,11 +24,11 @@ final class Order extends ReplicatedBehavior<Order.Save, Order.State, Order.Stat
 
     @Override
     protected CommandHandler<Save, State, State> commandHandler() {
-        return (state, save) -> Effect().persist(save.state()).thenReply(save.replyTo(), after -> Done.getInstance());
+        return (_, save) -> Effect().persist(save.state()).thenReply(save.replyTo(), _ -> Done.getInstance());
     }
 
     @Override
     protected EventHandler<State, State> eventHandler() {
-        return (state, saved) -> saved;
+        return (_, saved) -> saved;
     }
 }

@@ -43,7 +43,7 @@ class UniqueKeysPageTest {
             StringWriter printed = new StringWriter();
             PrintWriter out = new PrintWriter(printed);
             ClusterSharding sharding = ClusterSharding.get(actors.system());
-            sharding.init(Entity.of(Login.KEY, context -> new Login()).withUnique(Login.EMAIL));
+            sharding.init(Entity.of(Login.KEY, _ -> new Login()).withUnique(Login.EMAIL));
 
             for (String user : List.of("anna", "bert")) {
                 try {
@@ -72,8 +72,8 @@ class UniqueKeysPageTest {
     @Tag("thorough")
     @Test
     void aSmallTypeKeepsTheKeysOfASplitOne() {
-        var logins = Entity.of(Login.KEY, context -> new Login()).withUnique(Login.EMAIL);
-        var orders = Entity.of(Order.KEY, context -> new Order()).withGroups(2);
+        var logins = Entity.of(Login.KEY, _ -> new Login()).withUnique(Login.EMAIL);
+        var orders = Entity.of(Order.KEY, _ -> new Order()).withGroups(2);
 
         EntityTestKit.of(logins, orders).faults(Faults.random()).seeds(1, 2).check(run -> {
             run.split(Order.KEY, 256);
@@ -110,6 +110,6 @@ class UniqueKeysPageTest {
             }
         });
         assertEquals(1, winners.size(), winners::toString);
-        return winners.get(0);
+        return winners.getFirst();
     }
 }

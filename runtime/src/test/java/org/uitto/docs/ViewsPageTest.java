@@ -41,7 +41,7 @@ class ViewsPageTest {
         ActorTestKit actors = ActorTestKit.create("uitto", OneNode.patientSettings(folder, PortAllocator.next()));
         try {
             ClusterSharding sharding = ClusterSharding.get(actors.system());
-            sharding.init(Entity.of(Order.KEY, context -> new Order()).withViews(OpenOrders.VIEW));
+            sharding.init(Entity.of(Order.KEY, _ -> new Order()).withViews(OpenOrders.VIEW));
             for (int i = 1; i <= 5; i++) {
                 Order.State order = orderOf(i == 5 ? "bert" : "anna", i, i != 2);
                 sharding.entityRefFor(Order.KEY, "order-" + i)

@@ -57,7 +57,7 @@ record Mutation(String title, String shipped, String module, String file, String
                 .filter(line -> line.startsWith(name))
                 .map(line -> line.substring(name.length()))
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException(lines.get(0) + " lacks " + name));
+                .orElseThrow(() -> new IllegalStateException(lines.getFirst() + " lacks " + name));
     }
 
     private static String marked(List<String> lines, String mark) {

@@ -109,7 +109,7 @@ public final class MutationDetector {
                     "No test of " + test + " has run. Check the name, and the types of the method's parameters.",
                     result.getFailures().isEmpty()
                             ? null
-                            : result.getFailures().get(0).getException());
+                            : result.getFailures().getFirst().getException());
         }
         return result.getFailures().stream()
                 .map(failure -> type.substring(type.lastIndexOf('.') + 1) + ", "

@@ -74,7 +74,7 @@ record Jvm(Path folder) {
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
-        builder.environment().merge("MAVEN_OPTS", String.join(" ", OPTIONS), (own, added) -> own);
+        builder.environment().merge("MAVEN_OPTS", String.join(" ", OPTIONS), (own, _) -> own);
         Process process = builder.start();
         try {
             boolean hasExited = process.waitFor(5, TimeUnit.MINUTES);

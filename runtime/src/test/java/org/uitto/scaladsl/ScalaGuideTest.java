@@ -68,7 +68,7 @@ class ScalaGuideTest {
         for (String name : List.of("Tab", "Shelf", "ThreeNodes", enums)) {
             Files.writeString(
                     folder.resolve(name + ".scala"),
-                    adapt.apply(name.equals("Tab") ? blocks("scala").get(0) : resource(name + ".scala")));
+                    adapt.apply(name.equals("Tab") ? blocks("scala").getFirst() : resource(name + ".scala")));
             arguments.add(name + ".scala");
         }
         Jvm jvm = new Jvm(folder);

@@ -109,7 +109,7 @@ class PortedBehaviorTest {
                     .forAnyState()
                     .onCommand(
                             Pay.class,
-                            (balance, pay) -> Effect()
+                            (_, pay) -> Effect()
                                     .persist(pay.amounts.stream()
                                             .<Event>map(Paid::new)
                                             .toList())
@@ -137,10 +137,10 @@ class PortedBehaviorTest {
                     })
                     .onCommand(
                             Attach.class,
-                            (balance, attach) -> Effect()
+                            (_, attach) -> Effect()
                                     .persist(new Attached(new Unregistered()))
                                     .thenReply(attach.replyTo, after -> after.total))
-                    .onCommand(Forward.class, (balance, forward) -> Effect().none())
+                    .onCommand(Forward.class, (_, _) -> Effect().none())
                     .build();
         }
 
@@ -169,7 +169,7 @@ class PortedBehaviorTest {
             this.system = system;
             this.isEntity = isEntity;
             if (isEntity) {
-                ClusterSharding.get(system).init(Entity.of(KEY, context -> new Wallet()));
+                ClusterSharding.get(system).init(Entity.of(KEY, _ -> new Wallet()));
             } else {
                 Raft.get(system).start(ReplicatedActor.of("wallet", Wallet::new));
             }
@@ -214,7 +214,7 @@ class PortedBehaviorTest {
             assertEquals(110, await(node.ask(Get::new)));
 
             seenAfterCommit.clear();
-            IntStream.range(0, 8).forEach(i -> node.pay(1));
+            IntStream.range(0, 8).forEach(_ -> node.pay(1));
             for (int total = 111; total <= 118; total++) {
                 assertEquals(total, seenAfterCommit.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
             }
@@ -249,7 +249,8 @@ class PortedBehaviorTest {
             wallet.tell(new Get(subscriber.ref()));
             subscriber.expectMessage(TIMEOUT, 5);
             assertEquals(1, log.all().size());
-            assertTrue(log.all().get(0).contains("Forward returned an effect without a reply"), log.all()::toString);
+            assertTrue(
+                    log.all().getFirst().contains("Forward returned an effect without a reply"), log.all()::toString);
         }
     }
 
@@ -310,8 +311,7 @@ class PortedBehaviorTest {
             if (isEntity) {
                 ReplicatedTestKit.in(
                                 "wallets",
-                                system ->
-                                        Entity.of(KEY, context -> new Wallet()).hostBehavior(system))
+                                system -> Entity.of(KEY, _ -> new Wallet()).hostBehavior(system))
                         .config(REGISTRATIONS)
                         .allowingMutableState()
                         .commands((random, replyTo) -> new ShardingEnvelope<Command>(
@@ -336,8 +336,7 @@ class PortedBehaviorTest {
     @Test
     void theTestKitNamesTheEntityClassAndChecksMutableEntities() {
         var kit = ReplicatedTestKit.in(
-                        "wallets",
-                        system -> Entity.of(KEY, context -> new Wallet()).hostBehavior(system))
+                        "wallets", system -> Entity.of(KEY, _ -> new Wallet()).hostBehavior(system))
                 .config(REGISTRATIONS)
                 .commands((random, replyTo) -> new ShardingEnvelope<Command>(
                         "w" + random.between(1, 2),

@@ -117,7 +117,7 @@ final class KvCommand {
                         KeyedStore.Command.class, KeyedStore.NAME, replyTo -> new KeyedStore.ListKeys(from, replyTo));
                 page.keys().forEach(this::print);
                 LinePrinter.checkOpen(spec.commandLine().getOut());
-                last = page.more() ? page.keys().get(page.keys().size() - 1) : last;
+                last = page.more() ? page.keys().getLast() : last;
             } while (page.more());
             return ExitCode.OK;
         }

@@ -57,7 +57,7 @@ class AddressesTest {
     private static boolean hasIpv6() {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(IPV6))) {
             return socket.isBound();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -31,7 +31,7 @@ class ApiComparisonTest {
     }
 
     private ApiComparison compare(String packageName, String before, String after) throws IOException {
-        return new ApiComparison(compile(packageName, before), compile(packageName, after), name -> true);
+        return new ApiComparison(compile(packageName, before), compile(packageName, after), _ -> true);
     }
 
     @Test

@@ -62,7 +62,7 @@ class BackupProcessesTest {
             ThreadLocalRandom.current().nextBytes(bytes);
             inFlight.add(keep(client, blob, bytes));
             if (inFlight.size() == 8) {
-                inFlight.remove(0).join();
+                inFlight.removeFirst().join();
             }
         }
         inFlight.forEach(CompletableFuture::join);
@@ -88,7 +88,7 @@ class BackupProcessesTest {
         return Raft.get(client)
                 .operations()
                 .statuses(cluster.contact(node), Duration.ofSeconds(5))
-                .handle((found, failure) -> Optional.ofNullable(found))
+                .handle((found, _) -> Optional.ofNullable(found))
                 .toCompletableFuture()
                 .join()
                 .flatMap(found -> found.groups().stream()

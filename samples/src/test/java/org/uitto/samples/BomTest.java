@@ -49,7 +49,7 @@ class BomTest {
     void aSpringBootSampleHasTheChecksOfTheOtherModules(String module) throws IOException {
         String parent = pomOf(".");
         for (String tool : List.of("errorprone", "nullaway", "palantir-java-format")) {
-            String version = found("<" + tool + ".version>(.*)</", parent).get(0);
+            String version = found("<" + tool + ".version>(.*)</", parent).getFirst();
             parent = parent.replace("${" + tool + ".version}", version);
         }
         String sample = pomOf(module).replaceAll("\\s+", " ");
@@ -59,7 +59,8 @@ class BomTest {
                 "spotless-maven-plugin</artifactId> <version>.*?</plugin>",
                 "spotless-maven-plugin</artifactId> <executions>.*?</plugin>")) {
             String regex = "(" + part + ")";
-            assertEquals(found(regex, parent.replaceAll("\\s+", " ")).get(0), String.join("", found(regex, sample)));
+            assertEquals(
+                    found(regex, parent.replaceAll("\\s+", " ")).getFirst(), String.join("", found(regex, sample)));
         }
     }
 
@@ -79,7 +80,7 @@ class BomTest {
     @ValueSource(strings = {"README.md", "docs/guide/getting-started.md", "docs/guide/spring-boot.md"})
     void isInstalledByTheCommandOf(String page) throws IOException {
         String modules = found("mvn -Plibrary -pl (\\S+)", Files.readString(Path.of("..", page)))
-                .get(0);
+                .getFirst();
 
         assertTrue(List.of(modules.split(",")).contains(BOM), modules);
     }
@@ -89,6 +90,7 @@ class BomTest {
         String version = "\n  <version>(.*)</version>";
 
         assertEquals(
-                found(version, pomOf(".")).get(0), found(version, pomOf(BOM)).get(0));
+                found(version, pomOf(".")).getFirst(),
+                found(version, pomOf(BOM)).getFirst());
     }
 }

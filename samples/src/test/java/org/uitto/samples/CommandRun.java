@@ -27,6 +27,6 @@ record CommandRun(int exitCode, String out, String err) {
     /** Returns the last line of standard output. */
     String lastLine() {
         List<String> lines = out.lines().toList();
-        return lines.get(lines.size() - 1);
+        return lines.getLast();
     }
 }

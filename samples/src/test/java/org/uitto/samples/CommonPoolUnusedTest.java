@@ -112,7 +112,7 @@ class CommonPoolUnusedTest {
             get(new Live(system.classicSystem()).get());
             get(new Ready(system.classicSystem()).get());
             get(operations.statuses(TIMEOUT));
-            get(operations.changeMembers(groups.get(0), MembershipChange.NONE.agreeingOn(2), TIMEOUT));
+            get(operations.changeMembers(groups.getFirst(), MembershipChange.NONE.agreeingOn(2), TIMEOUT));
             get(operations
                     .backups()
                     .make(new Backups.Wanted(groups, folder.resolve("backup"), Optional.empty(), TIMEOUT)));

@@ -82,7 +82,7 @@ public final class ConsoleBenchmark {
             String[] link = console.inputReader(UTF_8).readLine().split("/#", 2);
             for (int round = 1; round <= 3; round++) {
                 for (Page page : PAGES) {
-                    boolean isFirst = round == 1 && page.equals(PAGES.get(0));
+                    boolean isFirst = round == 1 && page.equals(PAGES.getFirst());
                     long startNanos = System.nanoTime();
                     browser.openWhenServed(link[0] + page.path() + (isFirst ? "#" + link[1] : ""));
                     browser.await("document.querySelector('main:not(:has([aria-busy]))').innerText.includes('"

@@ -62,10 +62,10 @@ public final class ConsoleNode {
 
         @Override
         protected CommandHandler<Command, Added, CartState> commandHandler() {
-            return (cart, command) -> {
+            return (_, command) -> {
                 if (command instanceof Add add) {
                     knowsFaultyItem.compareAndSet(false, add.added().item().equals(FAULTY_ITEM));
-                    return Effect().persist(add.added()).thenReply(add.replyTo(), after -> Done.done());
+                    return Effect().persist(add.added()).thenReply(add.replyTo(), _ -> Done.done());
                 }
                 return Effect().none();
             };
@@ -106,18 +106,18 @@ public final class ConsoleNode {
                 CART,
                 "items-by-customer",
                 1,
-                (id, cart) -> cart.lines().stream()
+                (_, cart) -> cart.lines().stream()
                         .map(line -> View.row(Key.of(cart.customer(), line.cents()), line))
                         .toList());
         AtomicBoolean knowsFaultyItem = new AtomicBoolean();
         ClusterSharding sharding = ClusterSharding.get(system);
-        sharding.init(Entity.of(CART, context -> new Cart(knowsFaultyItem))
+        sharding.init(Entity.of(CART, _ -> new Cart(knowsFaultyItem))
                 .withGroups(cartGroupCount)
                 .withViews(items));
-        sharding.init(Entity.of(WISH_LIST, context -> new Cart(knowsFaultyItem))
+        sharding.init(Entity.of(WISH_LIST, _ -> new Cart(knowsFaultyItem))
                 .withUnique(Unique.<CartState>of(WISH_LIST, "email", 1, list -> Optional.of(Key.of(list.customer())))));
         sharding.init(Entity.of(Order.KEY, context -> new Order(context.getEntityId())));
-        sharding.init(Entity.of(Stock.KEY, context -> new Stock(new AtomicBoolean(true))));
+        sharding.init(Entity.of(Stock.KEY, _ -> new Stock(new AtomicBoolean(true))));
         WebSettings web = WebSettings.of(
                 system.settings().config(), system.settings().config().getString("uitto.node"));
         web.own().ifPresent(own -> MonitoringRoutes.serve(system, web, own));

@@ -50,7 +50,7 @@ class ConsoleSqlTest {
     private static final EntityTypeKey<RecordCommand<Customer>> CUSTOMER = RecordBehavior.typeKey("Customer");
     private static final EntityTypeKey<RecordCommand<Invoice>> INVOICE = RecordBehavior.typeKey("Invoice");
     private static final View<Invoice, Done> BY_CUSTOMER =
-            View.of(INVOICE, "by-customer", 1, (id, invoice) -> List.of(View.row(Key.of(invoice.customer()))));
+            View.of(INVOICE, "by-customer", 1, (_, invoice) -> List.of(View.row(Key.of(invoice.customer()))));
     private static final String DUE = """
             select c.name, count(*) as invoices, sum(line.quantity * line.price) as due
             from Invoice i join Customer c on c.id = i.customer, unnest(lines) as t(line)

@@ -64,7 +64,7 @@ class ConsoleTest {
                 Certificates.make(Certificates.PASSWORD, folder, "a", "b", "c", "operator")
                         .exitCode());
         List<String> ids = List.of("a", "b", "c");
-        List<Integer> ports = ids.stream().map(id -> LoopbackPorts.one()).toList();
+        List<Integer> ports = ids.stream().map(_ -> LoopbackPorts.one()).toList();
         StringBuilder shared = new StringBuilder();
         for (String id : ids) {
             shared.append("uitto.members.%s = \"127.0.0.1:%s\"\n".formatted(id, ports.get(ids.indexOf(id))));
@@ -87,7 +87,7 @@ class ConsoleTest {
         configure(
                 "operator",
                 0,
-                "uitto.proxy.give-up-after = 60 s, uitto.contact-points = [\"127.0.0.1:" + ports.get(0) + "\"]");
+                "uitto.proxy.give-up-after = 60 s, uitto.contact-points = [\"127.0.0.1:" + ports.getFirst() + "\"]");
         nodeC = startProcess("c", ConsoleNode.class.getName(), "c.conf");
         nodeB = startNode("b");
         sharding = ClusterSharding.get(startNode("a"));
@@ -203,7 +203,7 @@ class ConsoleTest {
         awaitText("Outage: no majority in 6 of 6 groups", "Groups without a leader");
         picture("outage");
         assertEquals(List.of("Outage"), texts("#health"));
-        assertTrue(texts("[data-kind=no-leader] code").get(0).endsWith("groups --nodes --config operator.conf"));
+        assertTrue(texts("[data-kind=no-leader] code").getFirst().endsWith("groups --nodes --config operator.conf"));
     }
 
     private void keepsStoredTextAsText() throws IOException {
@@ -274,8 +274,8 @@ class ConsoleTest {
     }
 
     private void servesTheClusterPageBehindATlsProxy() {
-        browser.openWhenServed(proxies.get(0) + "/cluster?group=entities-Cart");
-        assertEquals(proxies.get(0) + "/cluster/?group=entities-Cart", browser.text("location.href"));
+        browser.openWhenServed(proxies.getFirst() + "/cluster?group=entities-Cart");
+        assertEquals(proxies.getFirst() + "/cluster/?group=entities-Cart", browser.text("location.href"));
         assertEquals(
                 proxies.toString(),
                 browser.text(
@@ -345,7 +345,7 @@ class ConsoleTest {
     private String runShownCommand() throws IOException {
         Path script = Files.writeString(
                 folder.resolve("pasted.sh"),
-                "uitto() { printf '%s\\0' \"$@\"; }\n" + texts("code").get(0));
+                "uitto() { printf '%s\\0' \"$@\"; }\n" + texts("code").getFirst());
         byte[] words = new ProcessBuilder("bash", script.toString())
                 .start()
                 .getInputStream()

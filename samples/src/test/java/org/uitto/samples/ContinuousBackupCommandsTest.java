@@ -253,7 +253,7 @@ class ContinuousBackupCommandsTest {
 
         assertPrints(
                 0, "that does expires by ", "erase", "Account", "ann", "--yes", "--wait", "30", "--config", client);
-        assertTrue(await(node, status -> true).lastPoint().orElseThrow().isAfter(first));
+        assertTrue(await(node, _ -> true).lastPoint().orElseThrow().isAfter(first));
 
         Files.move(location, folder.resolve("away"));
         Files.createFile(location);

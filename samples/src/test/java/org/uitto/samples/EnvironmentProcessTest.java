@@ -77,7 +77,7 @@ class EnvironmentProcessTest {
             HttpRequest request =
                     HttpRequest.newBuilder(URI.create("http://" + web + path)).build();
             return client.send(request, BodyHandlers.discarding()).statusCode() == 200;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false; // Not listening yet.
         }
     }

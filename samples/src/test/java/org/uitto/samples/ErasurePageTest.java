@@ -61,20 +61,19 @@ class ErasurePageTest {
 
         @Override
         protected CommandHandler<Move, Address, Address> commandHandler() {
-            return (state, move) ->
-                    Effect().persist(new Address(move.street())).thenReply(move.replyTo(), after -> after);
+            return (_, move) -> Effect().persist(new Address(move.street())).thenReply(move.replyTo(), after -> after);
         }
 
         @Override
         protected EventHandler<Address, Address> eventHandler() {
-            return (state, moved) -> moved;
+            return (_, moved) -> moved;
         }
     }
 
     private static CompletionStage<ErasureStatus> eraseAnna(ActorSystem<?> system) {
         EntityErasure erasure = EntityErasure.of(system);
         CompletionStage<ErasureStatus> status = erasure.erase(Customer.KEY, "anna", Duration.ofSeconds(30))
-                .thenCompose(done -> erasure.awaitCompletion(Customer.KEY, "anna", Duration.ofMinutes(5)));
+                .thenCompose(_ -> erasure.awaitCompletion(Customer.KEY, "anna", Duration.ofMinutes(5)));
         return status;
     }
 
@@ -87,7 +86,7 @@ class ErasurePageTest {
                 """)
                 .withFallback(OneNode.settings(folder, LoopbackPorts.one()));
         try (NodeInThisProcess node = NodeInThisProcess.start(folder, settings)) {
-            ClusterSharding.get(node.system()).init(Entity.of(Customer.KEY, context -> new Customer()));
+            ClusterSharding.get(node.system()).init(Entity.of(Customer.KEY, _ -> new Customer()));
             move(node, "anna", "1 Hidden Lane");
             move(node, "ben", "2 Private Road");
 

@@ -120,12 +120,12 @@ class ExportCommandTest {
 
         @Override
         protected CommandHandler<Write, Text, Text> commandHandler() {
-            return (state, write) -> Effect().persist(new Text(write.text())).thenReply(write.replyTo(), after -> true);
+            return (_, write) -> Effect().persist(new Text(write.text())).thenReply(write.replyTo(), _ -> true);
         }
 
         @Override
         protected EventHandler<Text, Text> eventHandler() {
-            return (state, written) -> written;
+            return (_, written) -> written;
         }
     }
 
@@ -134,7 +134,7 @@ class ExportCommandTest {
     }
 
     private void start(String settings, String... names) throws IOException {
-        Stream.of(names).forEach(name -> ports.computeIfAbsent(name, absent -> LoopbackPorts.one()));
+        Stream.of(names).forEach(name -> ports.computeIfAbsent(name, _ -> LoopbackPorts.one()));
         String members = Stream.of(names)
                 .map(name -> "uitto.members." + name + " = \"127.0.0.1:" + ports.get(name) + "\"\n")
                 .collect(Collectors.joining());
@@ -151,8 +151,7 @@ class ExportCommandTest {
                             .withFallback(
                                     OneNode.settings(folder.resolve(name), Objects.requireNonNull(ports.get(name)))));
             nodes.put(name, system);
-            ClusterSharding.get(system)
-                    .init(Entity.of(KEY, context -> new Note()).withViews(views));
+            ClusterSharding.get(system).init(Entity.of(KEY, _ -> new Note()).withViews(views));
         }
         configureClient("60 s");
         ClusterSharding.get(node()).count(KEY, TIMEOUT).toCompletableFuture().join();
@@ -311,7 +310,7 @@ class ExportCommandTest {
             JsonNode event = JSON.readTree(line);
             numbers.merge(event.get("id").asText(), event.get("sequence_nr").asText(), String::concat);
         }
-        assertEquals(ids.stream().collect(Collectors.toMap(id -> id, id -> "12")), numbers);
+        assertEquals(ids.stream().collect(Collectors.toMap(id -> id, _ -> "12")), numbers);
 
         // The first group then has more than a client reads ahead.
         write(ids.stream().filter(id -> KEY.sliceOf(id) < 100).toList(), "3".repeat(20_000));
@@ -390,7 +389,7 @@ class ExportCommandTest {
                     KEY,
                     "mixed",
                     1,
-                    (id, note) -> id.equals("note-0")
+                    (id, _) -> id.equals("note-0")
                             ? mixed.stream().map(part -> View.row(Key.of(part))).toList()
                             : List.of())
         };

@@ -44,7 +44,7 @@ final class ForeignActorSystem implements AutoCloseable {
     boolean getsReply(String contact, Duration timeout) {
         return system.actorSelection(at(contact) + "/user")
                 .resolveOne(timeout)
-                .handle((found, failure) -> found != null)
+                .handle((found, _) -> found != null)
                 .toCompletableFuture()
                 .join();
     }

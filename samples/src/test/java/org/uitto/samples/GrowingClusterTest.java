@@ -131,7 +131,7 @@ class GrowingClusterTest {
                     long sentNanos = Math.min(dueNanos, System.nanoTime());
                     dueNanos += PROBE_INTERVAL.toNanos();
                     inFlight.incrementAndGet();
-                    deposit(client, number, 0).whenComplete((balance, failure) -> {
+                    deposit(client, number, 0).whenComplete((_, failure) -> {
                         millis.recordValue(
                                 Duration.ofNanos(System.nanoTime() - sentNanos).toMillis());
                         if (failure != null) {
@@ -179,7 +179,7 @@ class GrowingClusterTest {
     }
 
     private void grow(LocalCluster cluster, ActorSystem<?> client) throws Exception {
-        askAll(client, number -> deposit(client, number, EACH), balance -> {});
+        askAll(client, number -> deposit(client, number, EACH), _ -> {});
 
         long heapBefore = liveMebibytes(cluster, "a");
         Teller teller = new Teller(client);
@@ -190,7 +190,7 @@ class GrowingClusterTest {
                         TRANSFER_PAUSE,
                         client,
                         () -> teller.transfer(idOf(anyAccount()), idOf(anyAccount()), 1 + anyAccount() % 10)),
-                done -> transferCount.increment());
+                _ -> transferCount.increment());
         transfers.start(2);
         runUntilDone(cluster, "split Account --into 9");
         print(
@@ -236,7 +236,7 @@ class GrowingClusterTest {
         return Raft.get(client)
                 .operations()
                 .groups(cluster.contact(node), Duration.ofMillis(500))
-                .handle((groups, failure) -> groups == null ? 0 : groups.size())
+                .handle((groups, _) -> groups == null ? 0 : groups.size())
                 .toCompletableFuture()
                 .join();
     }
@@ -249,7 +249,7 @@ class GrowingClusterTest {
                 .thenApply(status -> status.groups().stream()
                         .filter(replica -> replica.appliedIndex() > 0)
                         .count())
-                .exceptionally(failure -> 0L)
+                .exceptionally(_ -> 0L)
                 .toCompletableFuture()
                 .join();
     }

@@ -91,7 +91,7 @@ class JournalCommandTest {
         for (String line : dump.out().lines().toList()) {
             records.add(JSON.readTree(line));
         }
-        JsonNode first = records.get(0);
+        JsonNode first = records.getFirst();
         JsonNode started = first.get("events").get(0);
         assertEquals("events", first.get("type").asText());
         assertEquals(710, started.get("serializerId").asInt());

@@ -121,16 +121,16 @@ class JsonOutputTest {
 
     @Test
     void groupsAndMembersAreListed() throws IOException {
-        JsonNode group = read("groups", run("groups", "--json")).get(0);
+        JsonNode group = read("groups", run("groups", "--json")).getFirst();
         List<JsonNode> members = read("members list", run("members", "list", "--json"));
 
         assertEquals("counter", group.get("group").asText());
         assertEquals("[\"a\"]", group.get("replicas").toString());
         assertEquals(1, members.size());
-        assertTrue(members.get(0).get("leads").asBoolean());
-        assertEquals(node.contact(), members.get(0).get("contact").asText());
-        assertEquals("voter", members.get(0).get("part").asText());
-        assertTrue(members.get(0).get("change").isNull());
+        assertTrue(members.getFirst().get("leads").asBoolean());
+        assertEquals(node.contact(), members.getFirst().get("contact").asText());
+        assertEquals("voter", members.getFirst().get("part").asText());
+        assertTrue(members.getFirst().get("change").isNull());
     }
 
     @Test
@@ -138,11 +138,11 @@ class JsonOutputTest {
         CommandRun refused = run("members", "remove", "counter", "z", "--json");
         assertEquals(1, refused.exitCode());
         assertTrue(refused.err().startsWith("Refused, and nothing has changed"), refused.err());
-        assertEquals("refused", result(read("members add", refused).get(0)));
+        assertEquals("refused", result(read("members add", refused).getFirst()));
 
         CommandRun done = run("members", "replace", "counter", "a=a=" + node.contact(), "--json");
         assertEquals(0, done.exitCode(), done.err());
-        JsonNode change = read("members add", done).get(0);
+        JsonNode change = read("members add", done).getFirst();
         assertEquals("done", result(change));
         assertEquals("[\"a\"]", change.get("voters").toString());
     }
@@ -158,7 +158,7 @@ class JsonOutputTest {
     @Test
     void reportsTransfersAndSnapshots() throws IOException {
         CommandRun transfer = run("transfer", "counter", "a", "--json");
-        assertEquals("transferred", result(read("transfer", transfer).get(0)));
+        assertEquals("transferred", result(read("transfer", transfer).getFirst()));
         CommandRun unknownGroup = CommandRun.of(
                 "transfer",
                 "none-such",
@@ -168,24 +168,24 @@ class JsonOutputTest {
                 "--config",
                 node.client().toString());
         assertEquals(4, unknownGroup.exitCode());
-        assertEquals("not-leader", result(read("transfer", unknownGroup).get(0)));
+        assertEquals("not-leader", result(read("transfer", unknownGroup).getFirst()));
 
         CommandRun snapshot = run("snapshot", "counter", "--json");
         assertEquals(0, snapshot.exitCode(), snapshot.err());
-        assertEquals("a", read("snapshot", snapshot).get(0).get("node").asText());
+        assertEquals("a", read("snapshot", snapshot).getFirst().get("node").asText());
     }
 
     @Test
     void reportsThatNoNodeTookASnapshot() throws IOException {
         CommandRun away = run("snapshot", "counter", "c", "--json");
         assertEquals(1, away.exitCode());
-        JsonNode answer = read("snapshot", away).get(0);
+        JsonNode answer = read("snapshot", away).getFirst();
         assertEquals("no-answer", result(answer));
         assertEquals("c", answer.get("node").asText());
 
         CommandRun unknown = run("snapshot", "none-such", "--json");
         assertEquals(1, unknown.exitCode());
-        assertEquals("no-answer", result(read("snapshot", unknown).get(0)));
+        assertEquals("no-answer", result(read("snapshot", unknown).getFirst()));
     }
 
     @Test
@@ -193,30 +193,30 @@ class JsonOutputTest {
         String file = folder.resolve("all.uitto").toString();
         CommandRun backup = run("backup", "all", file, "--json");
         assertEquals(0, backup.exitCode(), backup.err());
-        JsonNode made = read("backup", backup).get(0);
+        JsonNode made = read("backup", backup).getFirst();
         assertEquals("done", result(made));
         assertEquals(Files.size(Path.of(file)), made.get("bytes").asLong());
         assertEquals(
                 "failed",
-                result(read("backup", run("backup", "all", file, "--json")).get(0)));
+                result(read("backup", run("backup", "all", file, "--json")).getFirst()));
 
         CommandRun preview = CommandRun.of("restore", file, "--preview", "--json");
         assertEquals(
                 "[\"counter\"]",
-                read("restore --preview", preview).get(0).get("groups").toString());
+                read("restore --preview", preview).getFirst().get("groups").toString());
         try (LocalCluster next = LocalCluster.create(SampleActor.COUNTER)) {
             String node = next.configOf("a").toString();
             CommandRun missing = CommandRun.of("restore", file, "--config", node + ".missing", "--json");
             assertEquals(3, missing.exitCode());
-            assertEquals("refused", result(read("restore", missing).get(0)));
+            assertEquals("refused", result(read("restore", missing).getFirst()));
             assertEquals(
                     "done",
                     result(read("restore", CommandRun.of("restore", file, "--config", node, "--json"))
-                            .get(0)));
+                            .getFirst()));
             assertEquals(
                     "refused",
                     result(read("restore", CommandRun.of("restore", file, "--config", node, "--json"))
-                            .get(0)));
+                            .getFirst()));
             assertEquals(
                     "none",
                     read(
@@ -226,7 +226,7 @@ class JsonOutputTest {
                                             "repair",
                                             next.journalOf("a").toString(),
                                             "--json"))
-                            .get(0)
+                            .getFirst()
                             .get("kind")
                             .asText());
         }
@@ -236,12 +236,12 @@ class JsonOutputTest {
     void recoverReportsAHealthyGroup() throws IOException {
         CommandRun run = run("recover", "all", "--json");
 
-        assertEquals("healthy", result(read("recover", run).get(0)));
+        assertEquals("healthy", result(read("recover", run).getFirst()));
     }
 
     @Test
     void aRefusedBalanceReportsTheReason() throws IOException {
-        JsonNode refused = read("balance", run("balance", "--json")).get(0);
+        JsonNode refused = read("balance", run("balance", "--json")).getFirst();
 
         assertEquals("refused", result(refused));
         assertTrue(refused.get("reason").asText().contains("Each group needs 3 replicas"), refused::toString);
@@ -249,12 +249,12 @@ class JsonOutputTest {
 
     @Test
     void upgradeReportsTheAgreedVersion() throws IOException {
-        JsonNode preview = read("upgrade", run("upgrade", "--json")).get(0);
+        JsonNode preview = read("upgrade", run("upgrade", "--json")).getFirst();
         assertEquals("preview", result(preview));
         assertEquals(1, preview.get("agreed_version").asInt());
 
         for (String when : List.of("at first", "again")) {
-            JsonNode done = read("upgrade", run("upgrade", "--yes", "--json")).get(0);
+            JsonNode done = read("upgrade", run("upgrade", "--yes", "--json")).getFirst();
             assertEquals("done", result(done), when);
             assertEquals(8, done.get("agreed_version").asInt(), when);
         }

@@ -178,7 +178,7 @@ class MessagesPageTest {
             AtomicBoolean isBroken = new AtomicBoolean();
             ClusterSharding sharding = ClusterSharding.get(node.system());
             sharding.init(Entity.of(Order.KEY, context -> new Order(context.getEntityId())));
-            sharding.init(Entity.of(Stock.KEY, context -> new Stock(isBroken)));
+            sharding.init(Entity.of(Stock.KEY, _ -> new Stock(isBroken)));
             var messages = Raft.get(node.system()).operations().messages();
             place(sharding.entityRefFor(Order.KEY, "order-1"), TIMEOUT, Order.Phase.CONFIRMED);
 
@@ -213,7 +213,7 @@ class MessagesPageTest {
             AtomicBoolean isBroken = new AtomicBoolean(true);
             ClusterSharding sharding = ClusterSharding.get(node.system());
             sharding.init(Entity.of(Order.KEY, context -> new Order(context.getEntityId())));
-            sharding.init(Entity.of(Stock.KEY, context -> new Stock(isBroken)));
+            sharding.init(Entity.of(Stock.KEY, _ -> new Stock(isBroken)));
             var first = sharding.entityRefFor(Order.KEY, "order-1");
 
             park(node, first);

@@ -42,7 +42,7 @@ final class NatGateway implements AutoCloseable {
                 Socket caller = outside.accept();
                 start(() -> forward(caller));
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // Closed.
         }
     }
@@ -57,7 +57,7 @@ final class NatGateway implements AutoCloseable {
             }
             start(() -> copy(node, caller));
             copy(caller, node);
-        } catch (IOException e) {
+        } catch (IOException _) {
             // One side has closed; both sockets are closed now.
         }
     }
@@ -66,7 +66,7 @@ final class NatGateway implements AutoCloseable {
         try (from;
                 to) {
             from.getInputStream().transferTo(to.getOutputStream());
-        } catch (IOException e) {
+        } catch (IOException _) {
             // Treated as the end of the stream.
         }
     }

@@ -110,13 +110,13 @@ class OperationsTest {
                                     .distinct()
                                     .count()
                             == 1
-                    && !replicas.get(0).get("leader").isNull();
+                    && !replicas.getFirst().get("leader").isNull();
         });
-        return seen.get(seen.size() - 1);
+        return seen.getLast();
     }
 
     private static String leader() {
-        return settled().get(0).get("leader").asText();
+        return settled().getFirst().get("leader").asText();
     }
 
     @Tag("thorough")
@@ -137,7 +137,7 @@ class OperationsTest {
             return HttpClient.newHttpClient()
                     .send(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofString())
                     .body();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return ""; // The HTTP server starts after the node.
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
@@ -161,7 +161,7 @@ class OperationsTest {
     void jsonStatusHasALineForEachReplica() {
         List<JsonNode> replicas = settled();
 
-        String leader = replicas.get(0).get("leader").asText();
+        String leader = replicas.getFirst().get("leader").asText();
         for (JsonNode replica : replicas) {
             boolean leads = replica.get("node").asText().equals(leader);
             assertEquals("counter", replica.get("group").asText());

@@ -346,7 +346,7 @@ class OperatorCertificateTest {
     @Test
     void onlyAnOperatorInspectsEntities() {
         ClusterSharding sharding = ClusterSharding.get(firstNode(ErasurePageTest.REGISTRATIONS));
-        sharding.init(Entity.of(Customer.KEY, context -> new Customer()));
+        sharding.init(Entity.of(Customer.KEY, _ -> new Customer()));
         joined(sharding.entityRefFor(Customer.KEY, "anna")
                 .<ErasurePageTest.Address>ask(replyTo -> new ErasurePageTest.Move("Mill Road", replyTo), TIMEOUT));
         EntityInspection ofClient = EntityInspection.of(client("client"), Customer.KEY);
@@ -428,7 +428,7 @@ class OperatorCertificateTest {
                 .filter(status -> status.nodes().size() == 2)
                 .isPresent());
 
-        assertRefused(operations(client("client")).retireNodes(b, TIMEOUT, TIMEOUT, line -> {}));
+        assertRefused(operations(client("client")).retireNodes(b, TIMEOUT, TIMEOUT, _ -> {}));
 
         List<String> lines = new ArrayList<>();
         joined(operator.retireNodes(b, TIMEOUT, TIMEOUT, lines::add));
@@ -502,7 +502,7 @@ class OperatorCertificateTest {
         await().atMost(TIMEOUT)
                 .until(() -> joined(operations(a).statuses(TIMEOUT))
                                 .groups()
-                                .get(0)
+                                .getFirst()
                                 .group()
                                 .configuration()
                                 .voters()

@@ -62,7 +62,7 @@ final class PaymentNode {
 
         @Override
         protected EventHandler<Object, Object> eventHandler() {
-            return (state, event) -> event;
+            return (_, event) -> event;
         }
     }
 
@@ -84,8 +84,7 @@ final class PaymentNode {
         if (settings.contains("data-directory")) {
             ClusterSharding.get(system)
                     .init(Entity.of(
-                            KEY,
-                            context -> new Payment(system.settings().config().getString("payment.event"))));
+                            KEY, _ -> new Payment(system.settings().config().getString("payment.event"))));
         }
         return system;
     }

@@ -30,7 +30,7 @@ final class ReadinessProbe {
             request.setConnectTimeout(REQUEST_TIMEOUT_MILLIS);
             request.setReadTimeout(REQUEST_TIMEOUT_MILLIS);
             return request.getResponseCode() == HttpURLConnection.HTTP_OK;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

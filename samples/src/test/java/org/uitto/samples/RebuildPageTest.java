@@ -37,7 +37,7 @@ class RebuildPageTest {
     private static final class TrimmingCustomer extends Customer {
         @Override
         protected EventHandler<Address, Address> eventHandler() {
-            return (state, moved) -> new Address(moved.street().strip());
+            return (_, moved) -> new Address(moved.street().strip());
         }
     }
 
@@ -46,14 +46,14 @@ class RebuildPageTest {
         Config settings = ConfigFactory.parseString(ErasurePageTest.REGISTRATIONS + "uitto.entities.groups = 2")
                 .withFallback(OneNode.settings(folder, LoopbackPorts.one()));
         try (NodeInThisProcess node = NodeInThisProcess.start(folder, settings)) {
-            ClusterSharding.get(node.system()).init(Entity.of(Customer.KEY, context -> new Customer()));
+            ClusterSharding.get(node.system()).init(Entity.of(Customer.KEY, _ -> new Customer()));
             move(node, "anna", " 1 High Street");
             move(node, "ben", "2 Mill Road");
             assertRuns(node, 0, "Customer", "snapshot", "all");
         }
         try (NodeInThisProcess node = NodeInThisProcess.start(folder, settings)) {
             ActorSystem<?> system = node.system();
-            ClusterSharding.get(system).init(Entity.of(Customer.KEY, context -> new TrimmingCustomer()));
+            ClusterSharding.get(system).init(Entity.of(Customer.KEY, _ -> new TrimmingCustomer()));
             move(node, "ben", "3 Mill Road");
 
             assertRuns(node, 0, "1 would change, 1 unchanged", "rebuild", "Customer");

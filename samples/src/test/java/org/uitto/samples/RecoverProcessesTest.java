@@ -106,9 +106,9 @@ class RecoverProcessesTest {
                     .until( // The survivor may be slow to reply at first.
                             () -> {
                                 previews.add(run(cluster, "recover", "kv", "--lost", "b,c"));
-                                return previews.get(previews.size() - 1).exitCode() == 0;
+                                return previews.getLast().exitCode() == 0;
                             });
-            CommandRun preview = previews.get(previews.size() - 1);
+            CommandRun preview = previews.getLast();
             Instant last = WRITTEN.matcher(
                             preview.out()) // The preview has a time for the committed entries and one for the rest of
                     // the log.
@@ -155,7 +155,7 @@ class RecoverProcessesTest {
         try {
             long appliedIndex = statusOf.apply("b").appliedIndex();
             return appliedIndex - statusOf.apply(node).group().log().last().index();
-        } catch (CompletionException e) {
+        } catch (CompletionException _) {
             return 0;
         }
     }
@@ -170,7 +170,7 @@ class RecoverProcessesTest {
                 RecoverProcessesTest.<KeyedStore.Changed>ask(
                         client, replyTo -> new KeyedStore.Put(key, "value", replyTo));
                 acknowledged.put(key, new Acknowledged(sent, Instant.now()));
-            } catch (RuntimeException e) {
+            } catch (RuntimeException _) {
                 isRunning = !isLost.get();
             }
         }

@@ -38,12 +38,12 @@ class RepairPageTest {
                 .withFallback(OneNode.settings(folder, LoopbackPorts.one()));
         try (NodeInThisProcess node = NodeInThisProcess.start(folder, settings)) {
             ClusterSharding.get(node.system())
-                    .init(Entity.of(Customer.KEY, context -> new Customer())
+                    .init(Entity.of(Customer.KEY, _ -> new Customer())
                             .withViews(View.of(
                                     Customer.KEY,
                                     "by-street",
                                     1,
-                                    (String id, Address address) -> List.of(View.row(Key.of(
+                                    (String _, Address address) -> List.of(View.row(Key.of(
                                             "2026-12-01", address.street().strip()))))));
             move(node, "anna", "1 Hihg Street");
             String file = Files.writeString(
@@ -122,7 +122,7 @@ class RepairPageTest {
 
     private static NodeInThisProcess start(Path folder, Config settings) throws IOException {
         NodeInThisProcess node = NodeInThisProcess.start(folder, settings);
-        ClusterSharding.get(node.system()).init(Entity.of(Customer.KEY, context -> new Customer()));
+        ClusterSharding.get(node.system()).init(Entity.of(Customer.KEY, _ -> new Customer()));
         return node;
     }
 

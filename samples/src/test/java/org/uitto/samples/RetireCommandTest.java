@@ -48,7 +48,7 @@ class RetireCommandTest {
     void deletesATypeThatTheNodeNoLongerHosts() throws IOException {
         try (NodeInThisProcess node = start(ErasurePageTest.REGISTRATIONS
                 + "uitto.entities { groups = 2, store = disk }\nuitto.store.min-free-space = 1 MiB")) {
-            ClusterSharding.get(node.system()).init(Entity.of(Customer.KEY, context -> new Customer()));
+            ClusterSharding.get(node.system()).init(Entity.of(Customer.KEY, _ -> new Customer()));
             move(node, "anna", "1 Hidden Lane");
             move(node, "ben", "2 Hidden Road");
             assertRuns(node, 0, "", "snapshot", "all");
@@ -77,7 +77,7 @@ class RetireCommandTest {
 
         try (NodeInThisProcess node = start(ErasurePageTest.REGISTRATIONS + "uitto.entities.groups = 3")) {
             ClusterSharding sharding = ClusterSharding.get(node.system());
-            sharding.init(Entity.of(Customer.KEY, context -> new Customer()));
+            sharding.init(Entity.of(Customer.KEY, _ -> new Customer()));
             move(node, "carl", "3 New Street");
             assertEquals(
                     1,
@@ -88,7 +88,7 @@ class RetireCommandTest {
     @Test
     void printsWhatThePageShows() throws IOException {
         try (NodeInThisProcess node = start(ErasurePageTest.REGISTRATIONS)) {
-            ClusterSharding.get(node.system()).init(Entity.of(Customer.KEY, context -> new Customer()));
+            ClusterSharding.get(node.system()).init(Entity.of(Customer.KEY, _ -> new Customer()));
             move(node, "anna", "1 Hidden Lane");
         }
         try (NodeInThisProcess node = start("")) {
@@ -101,7 +101,7 @@ class RetireCommandTest {
     /** Returns the files and folders that have the type's name, or contain its data. */
     private List<Path> traces() {
         // The node may delete or rename a file during the search.
-        return waitAtMost(TIMEOUT).ignoreExceptions().until(this::searchTraces, found -> true);
+        return waitAtMost(TIMEOUT).ignoreExceptions().until(this::searchTraces, _ -> true);
     }
 
     private List<Path> searchTraces() throws IOException {

@@ -136,7 +136,7 @@ class SharedLogCommandsTest {
         ActorSystem<Void> node = stopLater(ConsoleNode.start(configure(""), 1));
         add(node, ConsoleNode.CART, "cart-1", "Tea");
         add(node, ConsoleNode.WISH_LIST, "list-1", "Tea");
-        String id = parkAMessage(node).problems().get(0).id();
+        String id = parkAMessage(node).problems().getFirst().id();
 
         assertRuns("status entities-Cart", 0, "\nshared-main ", "\n  entities-Cart\n  entities-Order\n");
         assertRuns(

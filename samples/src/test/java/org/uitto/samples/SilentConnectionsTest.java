@@ -54,7 +54,7 @@ class SilentConnectionsTest {
         try (socket) {
             socket.setSoTimeout((int) Duration.ofMinutes(3).toMillis());
             return socket.getInputStream().read() < 0;
-        } catch (SocketException e) {
+        } catch (SocketException _) {
             return true;
         }
     }

@@ -145,7 +145,7 @@ class SimulateCommandTest {
                 gaveUp.add(client);
                 assertTrue(!line.has("ret"), text);
             }
-            clients.computeIfAbsent(line.get("key").asText(), missing -> new TreeSet<>())
+            clients.computeIfAbsent(line.get("key").asText(), _ -> new TreeSet<>())
                     .add(client);
             boolean writes = !line.get("op").asText().equals("get") && line.has("value");
             assertTrue(!writes || written.add(line.get("value").asText()), text);

@@ -104,7 +104,7 @@ final class SteadyLoad implements AutoCloseable, ClosedLoopLoadGenerator.Listene
                                 .toCompletableFuture()
                                 .join()
                                 .value(),
-                        sum -> true);
+                        _ -> true);
     }
 
     /** Returns a one-line summary. */

@@ -37,7 +37,7 @@ final class TlsProxy implements AutoCloseable {
                 DaemonThreads.start("proxy-in", () -> copy(browser, node));
                 DaemonThreads.start("proxy-out", () -> copy(node, browser));
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The proxy or its node has stopped.
         }
     }
@@ -46,7 +46,7 @@ final class TlsProxy implements AutoCloseable {
         try (from;
                 to) {
             from.getInputStream().transferTo(to.getOutputStream());
-        } catch (IOException e) {
+        } catch (IOException _) {
             // One side has closed the connection.
         }
     }

@@ -52,7 +52,7 @@ class TlsShutdownTest {
         system.terminate();
         return system.getWhenTerminated()
                 .toCompletableFuture()
-                .thenApply(terminated -> true)
+                .thenApply(_ -> true)
                 .completeOnTimeout(false, 20, TimeUnit.SECONDS);
     }
 

@@ -53,7 +53,7 @@ class UniqueKeysCommandTest {
                 .withFallback(OneNode.patientSettings(folder, port));
         NodeInThisProcess node = NodeInThisProcess.start(folder, settings);
         ClusterSharding.get(node.system())
-                .init(Entity.of(Customer.KEY, context -> new Customer()).withUnique(constraints));
+                .init(Entity.of(Customer.KEY, _ -> new Customer()).withUnique(constraints));
         return node;
     }
 

@@ -65,7 +65,7 @@ public interface Directory extends Closeable {
             ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.sizeBytes(), 1 << 16));
             file.read(bytes, 0);
             return Optional.of(StandardCharsets.UTF_8.decode(bytes.flip()).toString());
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Optional.empty();
         }
     }

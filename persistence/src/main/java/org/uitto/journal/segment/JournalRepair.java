@@ -169,7 +169,7 @@ public final class JournalRepair implements Closeable {
         Optional<Path> moved =
                 corruptIndexes.isEmpty() ? Optional.empty() : Optional.of(swap.moveAside(corruptIndexes));
         directory.close();
-        SegmentStore.open(new FileDirectory(folder), settings(journalId), Runnable::run, warning -> {})
+        SegmentStore.open(new FileDirectory(folder), settings(journalId), Runnable::run, _ -> {})
                 .close();
         return moved;
     }
@@ -184,7 +184,7 @@ public final class JournalRepair implements Closeable {
     private void write(Set<String> discard, Path target, UUID journalId) throws IOException {
         LostEvents lost = salvage.lost(discard);
         try (SegmentStore store =
-                SegmentStore.open(new FileDirectory(target), settings(journalId), Runnable::run, warning -> {})) {
+                SegmentStore.open(new FileDirectory(target), settings(journalId), Runnable::run, _ -> {})) {
             if (!lost.isNone()) {
                 store.recordLost(lost);
             }

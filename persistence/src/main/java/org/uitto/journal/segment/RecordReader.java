@@ -62,7 +62,7 @@ public final class RecordReader implements Closeable {
             }
             int start = location.offset() - RecordFormat.CHAIN_BYTES;
             return verify(buffer.at(start, location.end() - start, windowEnd), location, slice);
-        } catch (NoSuchFileException | EOFException e) {
+        } catch (NoSuchFileException | EOFException _) {
             return Optional.empty();
         }
     }

@@ -56,7 +56,7 @@ public final class Replay implements Closeable {
             }
             try {
                 cursor.open();
-            } catch (NoSuchFileException e) {
+            } catch (NoSuchFileException _) {
                 onSegmentRemoved(cursor);
                 continue;
             }

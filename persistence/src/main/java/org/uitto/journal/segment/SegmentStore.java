@@ -363,7 +363,7 @@ public final class SegmentStore implements Closeable {
     /** Returns all persistence ids that were ever written, sorted. */
     public List<String> persistenceIds() {
         List<String> ids = new ArrayList<>();
-        forEachPersistenceId((persistenceId, highest) -> ids.add(persistenceId));
+        forEachPersistenceId((persistenceId, _) -> ids.add(persistenceId));
         return ids.stream().sorted().toList();
     }
 

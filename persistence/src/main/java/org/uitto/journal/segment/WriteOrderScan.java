@@ -73,7 +73,7 @@ public final class WriteOrderScan {
                 for (SegmentSlice slice : stream.liveSlices()) {
                     if (slice.lastSequenceNr > progress.done && slice.firstSequenceNr <= progress.last) {
                         bySegment
-                                .computeIfAbsent(slice.segment.number, any -> new ArrayList<>())
+                                .computeIfAbsent(slice.segment.number, _ -> new ArrayList<>())
                                 .add(new Part(progress, slice));
                     }
                 }
@@ -108,7 +108,7 @@ public final class WriteOrderScan {
         }
         try (SegmentSliceReader reader = new SegmentSliceReader(directory, slice)) {
             return reader.table(from, to);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return new RecordTable(); // Compacted meanwhile; replayTo finds the copies.
         }
     }

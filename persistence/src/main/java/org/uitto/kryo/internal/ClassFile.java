@@ -64,7 +64,7 @@ final class ClassFile {
             content[VERSION_OFFSET] = (byte) Opcodes.V1_8;
             new ClassReader(content).accept(visitor, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
             return true;
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException _) {
             return false;
         }
     }

@@ -276,7 +276,7 @@ public final class ClassModel {
                 } else if (!isJdk(type) && found.add(type)) {
                     open.addAll(next.apply(type).toList());
                 }
-            } catch (NoClassDefFoundError | TypeNotPresentException e) {
+            } catch (NoClassDefFoundError | TypeNotPresentException _) {
                 found.remove(type);
             }
         }

@@ -102,7 +102,7 @@ public final class ClassPathIndex {
         for (String name : names) {
             try {
                 found.add(Class.forName(name, false, loader));
-            } catch (ClassNotFoundException | LinkageError e) {
+            } catch (ClassNotFoundException | LinkageError _) {
                 // It needs an absent library, so no value has this class.
             }
         }
@@ -146,7 +146,7 @@ public final class ClassPathIndex {
     private static File fileOf(URL url) {
         try {
             return new File(url.toURI());
-        } catch (URISyntaxException | IllegalArgumentException e) {
+        } catch (URISyntaxException | IllegalArgumentException _) {
             return new File(url.getPath()); // Class loaders also accept paths that are not encoded.
         }
     }
@@ -209,11 +209,11 @@ public final class ClassPathIndex {
             for (String supertype : file.supertypes()) {
                 if (!supertype.startsWith("java.")) {
                     directSubtypes
-                            .computeIfAbsent(supertype, name -> new ArrayList<>())
+                            .computeIfAbsent(supertype, _ -> new ArrayList<>())
                             .add(file.name());
                 }
             }
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException _) {
             // It is not a class file, so no class loader can load it either.
         }
     }

@@ -76,7 +76,7 @@ public final class ConstantInitializers {
     private Class<?> load(String internalName) {
         try {
             return Class.forName(internalName.replace('/', '.'), false, root.getClassLoader());
-        } catch (ClassNotFoundException | LinkageError e) {
+        } catch (ClassNotFoundException | LinkageError _) {
             return Void.class; // Nothing is known of its members.
         }
     }

@@ -88,7 +88,7 @@ public final class DeclaredType {
             for (Constructor<?> constructor : field.getDeclaringClass().getDeclaredConstructors()) {
                 candidates.addAll(List.of(constructor.getGenericParameterTypes()));
             }
-        } catch (LinkageError | TypeNotPresentException e) {
+        } catch (LinkageError | TypeNotPresentException _) {
             // A method names an absent library, which the field does not need.
         }
         candidates.removeIf(type -> !(type instanceof ParameterizedType generic
@@ -146,7 +146,7 @@ public final class DeclaredType {
 
     /** Returns its class and those of its arguments, at any depth. */
     public Stream<Class<?>> classes() {
-        return classes(any -> true);
+        return classes(_ -> true);
     }
 
     /** Like {@link #classes()}, but omits each type that is not {@code included}, with its arguments. */

@@ -122,7 +122,7 @@ public final class FieldModel {
     private static Object valueOf(Annotation annotation) {
         try {
             return annotation.annotationType().getMethod("value").invoke(annotation);
-        } catch (ReflectiveOperationException e) {
+        } catch (ReflectiveOperationException _) {
             return true; // Another library's annotation of the same name.
         }
     }

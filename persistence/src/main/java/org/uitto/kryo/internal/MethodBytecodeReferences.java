@@ -75,7 +75,7 @@ final class MethodBytecodeReferences extends MethodVisitor {
             public MethodVisitor visitMethod(
                     int access, String name, String descriptor, String signature, String[] exceptions) {
                 methods.add(new MethodBytecodeReferences(owner, access, name, descriptor));
-                return methods.get(methods.size() - 1);
+                return methods.getLast();
             }
         };
         return ClassFile.visit(type, visitor) ? methods : null;

@@ -195,7 +195,7 @@ final class OptionalLibraries {
     }
 
     private static ThirdPartyCollectionType constant(int tag, String names, ThirdPartyCollectionType.Factory factory) {
-        return new ThirdPartyCollectionType(tag, names, SEQUENCE, value -> List.of(), factory);
+        return new ThirdPartyCollectionType(tag, names, SEQUENCE, _ -> List.of(), factory);
     }
 
     private static ThirdPartyCollectionType.Factory from(String owner, String name, Class<?> parameter) {
@@ -216,7 +216,7 @@ final class OptionalLibraries {
                 : call(
                         method(load(parts.loader(), owner), present, Object.class),
                         null,
-                        parts.items().get(0));
+                        parts.items().getFirst());
     }
 
     private static Object create(Parts parts, String owner, String name) {

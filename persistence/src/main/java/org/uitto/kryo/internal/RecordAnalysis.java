@@ -63,7 +63,7 @@ public final class RecordAnalysis {
             @Override
             public MethodVisitor visitMethod(
                     int access, String name, String descriptor, String signature, String[] exceptions) {
-                return new CodePrinter(code.computeIfAbsent(name + descriptor, unused -> new StringBuilder()));
+                return new CodePrinter(code.computeIfAbsent(name + descriptor, _ -> new StringBuilder()));
             }
         });
         StringBuilder parameters = new StringBuilder();

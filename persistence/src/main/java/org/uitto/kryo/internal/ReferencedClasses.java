@@ -38,7 +38,7 @@ public final class ReferencedClasses {
                 if (isApplicationName(name)) {
                     found.add(Class.forName(name, false, type.getClassLoader()));
                 }
-            } catch (ClassNotFoundException | LinkageError e) {
+            } catch (ClassNotFoundException | LinkageError _) {
                 // It belongs to an optional dependency, so no value has this class.
             }
         }
@@ -74,7 +74,7 @@ public final class ReferencedClasses {
     private static List<String> namesIn(Class<?> type) {
         try {
             return new ClassFile(ClassFile.bytesOf(type)).mentionedClasses();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return List.of();
         }
     }

@@ -37,7 +37,7 @@ public final class Reflection {
 
     /** Returns a public method. */
     public static Method method(Class<?> owner, String name, Class<?>... parameters) {
-        return METHODS.get(owner).computeIfAbsent(List.of(name, Arrays.asList(parameters)), key -> {
+        return METHODS.get(owner).computeIfAbsent(List.of(name, Arrays.asList(parameters)), _ -> {
             try {
                 return owner.getMethod(name, parameters);
             } catch (NoSuchMethodException e) {

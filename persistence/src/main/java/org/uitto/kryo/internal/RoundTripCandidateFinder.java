@@ -292,7 +292,7 @@ public final class RoundTripCandidateFinder {
                 || isOpaque.test(type);
         FieldSite[] fields = isInternal
                 ? new FieldSite[0]
-                : fieldSites.computeIfAbsent(type, unused -> fieldSitesOf(type, contents != null));
+                : fieldSites.computeIfAbsent(type, _ -> fieldSitesOf(type, contents != null));
         if (contents == null) {
             return new Entry(type, fields, new Site[0], fields.length == 0, false);
         }

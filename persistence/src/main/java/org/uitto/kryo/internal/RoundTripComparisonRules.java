@@ -108,7 +108,7 @@ public record RoundTripComparisonRules(Predicate<Class<?>> isOpaque, boolean may
         try { // The original is in use, so it is only asked to fill a cache.
             Object expected = recovery == Recovery.REASSIGNED ? accessor.invoke(before) : field.read(before);
             return ValueDiff.find(expected, accessor.invoke(after), this).isEmpty();
-        } catch (ReflectiveOperationException e) {
+        } catch (ReflectiveOperationException _) {
             return false;
         }
     }
@@ -278,22 +278,20 @@ public record RoundTripComparisonRules(Predicate<Class<?>> isOpaque, boolean may
         List<FieldModel> fields = difference.fields();
         if (maySkipAnyField
                 && !fields.isEmpty()
-                && ZONED_TYPES.contains(fields.get(fields.size() - 1).type())) {
+                && ZONED_TYPES.contains(fields.getLast().type())) {
             return found + " Jackson converts times to UTC by default. To keep their zone, set"
                     + " deserialization-features.ADJUST_DATES_TO_CONTEXT_TIME_ZONE = off and"
                     + " serialization-features.WRITE_DATES_WITH_ZONE_ID = on in pekko.serialization.jackson, or use an Instant."
-                    + override(fields.get(fields.size() - 1).qualifiedName());
+                    + override(fields.getLast().qualifiedName());
         }
         Class<?> holder = fields.isEmpty()
                 ? original.getClass()
-                : fields.get(fields.size() - 1).field().getDeclaringClass();
+                : fields.getLast().field().getDeclaringClass();
         return found + " The serializer, a constructor or an accessor of " + holder.getName()
                 + " drops or changes the value."
                 + " Serialize it, let constructors and accessors pass it on unchanged, and derive other values in methods."
                 + override(
-                        fields.isEmpty()
-                                ? holder.getName()
-                                : fields.get(fields.size() - 1).qualifiedName());
+                        fields.isEmpty() ? holder.getName() : fields.getLast().qualifiedName());
     }
 
     private static String collectionRemedy(Class<?> type) {

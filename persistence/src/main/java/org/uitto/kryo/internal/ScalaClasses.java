@@ -28,7 +28,7 @@ public final class ScalaClasses {
                         .map(Method::getName)
                         .filter(name -> name.contains("$"))
                         .collect(Collectors.toUnmodifiableSet());
-            } catch (LinkageError e) {
+            } catch (LinkageError _) {
                 return Set.of(); // A method names a class of an absent library.
             }
         }
@@ -118,7 +118,7 @@ public final class ScalaClasses {
     private static List<Field> constantFields(Class<?> type) {
         try {
             return staticFields(Class.forName(type.getName() + "$", false, type.getClassLoader()), type);
-        } catch (ClassNotFoundException e) {
+        } catch (ClassNotFoundException _) {
             return List.of();
         }
     }

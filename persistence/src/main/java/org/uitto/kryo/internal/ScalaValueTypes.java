@@ -130,7 +130,7 @@ final class ScalaValueTypes {
     }
 
     private static ThirdPartyCollectionType constant(int tag, Object constant) {
-        return value(tag, nameOf(constant), value -> List.of(), items -> constant);
+        return value(tag, nameOf(constant), _ -> List.of(), _ -> constant);
     }
 
     private static String nameOf(Object example) {
@@ -188,7 +188,7 @@ final class ScalaValueTypes {
     }
 
     private static Object ordering(Parts parts) {
-        String name = (String) parts.items().get(0);
+        String name = (String) parts.items().getFirst();
         if (!name.matches(ORDERINGS) || !name.startsWith("scala.math.")) {
             throw new IllegalArgumentException("Unknown Scala ordering " + name);
         }

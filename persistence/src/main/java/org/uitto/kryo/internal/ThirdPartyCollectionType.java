@@ -92,7 +92,7 @@ public record ThirdPartyCollectionType(
     }
 
     ThirdPartyCollectionType(int tag, String names, Form form, Function<Object, Iterable<?>> items, Factory factory) {
-        this(tag, Pattern.compile(names), form, items, value -> null, factory);
+        this(tag, Pattern.compile(names), form, items, _ -> null, factory);
     }
 
     ThirdPartyCollectionType sortedBy(Function<Object, @Nullable Object> comparatorOf) {

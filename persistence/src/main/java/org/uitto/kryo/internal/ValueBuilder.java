@@ -124,14 +124,14 @@ public final class ValueBuilder {
                 Constructor<?> constructor = value.getClass().getDeclaredConstructor();
                 constructor.setAccessible(true);
                 copy = constructor.newInstance();
-            } catch (NoSuchMethodException e) {
+            } catch (NoSuchMethodException _) {
                 copy = ClassModel.jdkBase(value.getClass()).getMethod("clone").invoke(value);
             }
             refill(copy, parts);
             return Objects.equals(CollectionContents.comparatorOf(copy), CollectionContents.comparatorOf(value))
                     ? Optional.of(ofFields.length == 0 ? copy : setFields(copy, ofFields))
                     : Optional.empty();
-        } catch (ReflectiveOperationException | RuntimeException e) {
+        } catch (ReflectiveOperationException | RuntimeException _) {
             return Optional.empty();
         }
     }

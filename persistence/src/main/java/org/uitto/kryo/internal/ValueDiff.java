@@ -230,7 +230,7 @@ public final class ValueDiff {
         Map<Integer, List<Object>> candidates = new LinkedHashMap<>();
         for (Object item : after) {
             candidates
-                    .computeIfAbsent(fingerprint(keyOf(item, isMap), FINGERPRINT_DEPTH), hash -> new ArrayList<>(1))
+                    .computeIfAbsent(fingerprint(keyOf(item, isMap), FINGERPRINT_DEPTH), _ -> new ArrayList<>(1))
                     .add(item);
         }
         for (Object item : before) {

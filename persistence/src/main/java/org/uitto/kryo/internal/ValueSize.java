@@ -13,7 +13,7 @@ public final class ValueSize {
         List<Object> open = new ArrayList<>(List.of(value));
         int size = 1;
         while (!open.isEmpty() && size <= max) {
-            Object next = open.remove(open.size() - 1);
+            Object next = open.removeLast();
             if (next instanceof String text) {
                 size += text.length() / 8;
             } else if (next != null && next.getClass().isArray() && !(next instanceof Object[])) {

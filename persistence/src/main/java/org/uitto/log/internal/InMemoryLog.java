@@ -166,7 +166,7 @@ public final class InMemoryLog implements LogView {
             offset += batch.lengthBytes();
             count += batch.payloads().count();
         }
-        return new EntryBatch(adjacent.get(0).first(), Payloads.of(count, bytes));
+        return new EntryBatch(adjacent.getFirst().first(), Payloads.of(count, bytes));
     }
 
     private void moveToArena() {
@@ -226,8 +226,8 @@ public final class InMemoryLog implements LogView {
         List<EntryBatch> prefix = batches.subList(0, dead);
         prefix.forEach(this::subtractSize);
         prefix.clear();
-        if (!batches.isEmpty() && batches.get(0).firstIndex() <= index) {
-            EntryBatch first = batches.get(0);
+        if (!batches.isEmpty() && batches.getFirst().firstIndex() <= index) {
+            EntryBatch first = batches.getFirst();
             subtractSize(first.upTo(index));
             batches.set(0, first.from(index + 1));
         }
@@ -252,14 +252,14 @@ public final class InMemoryLog implements LogView {
         configurations.tailMap(index, false).clear();
         identities.tailMap(index, false).clear();
         while (last.index() > index) {
-            EntryBatch tail = batches.remove(batches.size() - 1);
+            EntryBatch tail = batches.removeLast();
             if (tail.firstIndex() <= index) {
                 batches.add(tail.upTo(index));
                 subtractSize(tail.from(index + 1));
             } else {
                 subtractSize(tail);
             }
-            last = batches.isEmpty() ? base : batches.get(batches.size() - 1).last();
+            last = batches.isEmpty() ? base : batches.getLast().last();
         }
         arenaLastIndex = Math.min(arenaLastIndex, index);
     }

@@ -63,7 +63,7 @@ public final class LineageFormat {
         List<History> all = new ArrayList<>(before.isKnown() ? before.histories() : List.of(UNRECORDED));
         all.add(next);
         if (all.size() > MAX_HISTORIES) {
-            all.remove(0);
+            all.removeFirst();
             all.set(0, UNRECORDED);
         }
         return new Lineage(all);

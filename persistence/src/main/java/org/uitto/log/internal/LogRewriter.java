@@ -85,7 +85,7 @@ public final class LogRewriter {
                     }
                 }
                 return kept.toBytes();
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 return EMPTY; // Written by a version with another format; it changes no state.
             }
         }

@@ -186,7 +186,7 @@ public final class DataAtRest implements AutoCloseable {
         private org.apache.pekko.actor.ActorRef storage() {
             if (storage == null) {
                 StorageSetup setup = new StorageSetup(
-                        group, node, partBytes, partBytes, (to, message) -> {}, Platform.of(system)::nanoTime);
+                        group, node, partBytes, partBytes, (_, _) -> {}, Platform.of(system)::nanoTime);
                 storage = start(SnapshotStorage.props(setup, owner));
                 storage.tell(save, org.apache.pekko.actor.ActorRef.noSender());
             }

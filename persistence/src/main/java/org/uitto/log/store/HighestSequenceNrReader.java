@@ -30,13 +30,13 @@ final class HighestSequenceNrReader extends LogJournalActor {
 
     @Override
     public Receive createReceiveRecover() {
-        return receiveBuilder().matchAny(ignored -> {}).build();
+        return receiveBuilder().matchAny(_ -> {}).build();
     }
 
     @Override
     public Receive createReceive() {
         return receiveBuilder()
-                .matchAny(request -> getSender().tell(lastSequenceNr(), getSelf()))
+                .matchAny(_ -> getSender().tell(lastSequenceNr(), getSelf()))
                 .build();
     }
 }

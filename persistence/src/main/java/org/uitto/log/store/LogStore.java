@@ -162,9 +162,9 @@ public final class LogStore extends LogJournalActor {
     public Receive createReceiveRecover() {
         return receiveBuilder()
                 .match(LogMutations.class, this::replay)
-                .match(PartMarker.class, marker -> replay(new LogMutations(List.of())))
-                .matchEquals(RETIREMENT_MARKER, marker -> isRetired = true)
-                .match(RecoveryCompleted.class, completed -> start())
+                .match(PartMarker.class, _ -> replay(new LogMutations(List.of())))
+                .matchEquals(RETIREMENT_MARKER, _ -> isRetired = true)
+                .match(RecoveryCompleted.class, _ -> start())
                 .build();
     }
 

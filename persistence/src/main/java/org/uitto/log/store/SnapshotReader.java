@@ -98,7 +98,7 @@ record SnapshotReader(
             return;
         }
         slots.find(info)
-                .filter(found -> offset >= 0)
+                .filter(_ -> offset >= 0)
                 .ifPresentOrElse(
                         found -> read(found, offset, maxBytes, reader),
                         () -> reader.accept(ByteString.emptyByteString()));

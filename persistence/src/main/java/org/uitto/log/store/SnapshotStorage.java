@@ -186,7 +186,7 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
 
     /** Returns the props of a storage that reports to {@code owner}. */
     public static Props props(StorageSetup setup, ActorRef<? super SnapshotNotice> owner) {
-        return props(setup, storage -> OwnedFiles.NONE, owner);
+        return props(setup, _ -> OwnedFiles.NONE, owner);
     }
 
     /** Returns the props of a storage whose snapshots may own files. */
@@ -239,7 +239,7 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
 
     @Override
     public Receive createReceiveRecover() {
-        return receiveBuilder().matchAny(ignored -> {}).build();
+        return receiveBuilder().matchAny(_ -> {}).build();
     }
 
     @Override
@@ -259,13 +259,13 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
                 .match(Use.class, this::use)
                 .match(Discard.class, this::discard)
                 .match(Task.class, task -> task.action().run())
-                .match(SaveSnapshotSuccess.class, saved -> writer.onWritten())
+                .match(SaveSnapshotSuccess.class, _ -> writer.onWritten())
                 .match(SaveSnapshotFailure.class, failure -> writer.onFailed(failure.cause(), snapshotPluginId()))
-                .match(DeleteSnapshotsSuccess.class, cleared -> writer.onWritten())
+                .match(DeleteSnapshotsSuccess.class, _ -> writer.onWritten())
                 .match(DeleteSnapshotsFailure.class, failure -> writer.onFailed(failure.cause(), snapshotPluginId()))
                 .match(LoadSnapshotResult.class, loader::onLoaded)
                 .match(LoadSnapshotFailed.class, failed -> loader.onFailed(failed.cause()))
-                .matchEquals(Proceed.INSTANCE, tick -> writer.proceed())
+                .matchEquals(Proceed.INSTANCE, _ -> writer.proceed())
                 .build();
     }
 

@@ -23,7 +23,7 @@ public final class NameSuggester {
         int fewest = known.stream().mapToInt(edits).min().orElse(Integer.MAX_VALUE);
         List<String> nearest =
                 known.stream().filter(name -> edits.applyAsInt(name) == fewest).toList();
-        return fewest <= given.length() / 3 && nearest.size() == 1 ? " Did you mean " + nearest.get(0) + "?" : "";
+        return fewest <= given.length() / 3 && nearest.size() == 1 ? " Did you mean " + nearest.getFirst() + "?" : "";
     }
 
     /** Returns the path of a setting in {@code known} that is closest to {@code path}; empty if none is similar. */

@@ -113,7 +113,7 @@ final class JournalSystem implements AutoCloseable {
     }
 
     private ActorRef writer(String id) {
-        return writers.computeIfAbsent(id, any -> system.actorOf(Props.create(Writer.class, () -> new Writer(id))));
+        return writers.computeIfAbsent(id, _ -> system.actorOf(Props.create(Writer.class, () -> new Writer(id))));
     }
 
     @Override
@@ -154,13 +154,13 @@ final class JournalSystem implements AutoCloseable {
             return receiveBuilder()
                     .match(Persist.class, command -> {
                         pending = command.done;
-                        persistAllAsync(command.events, event -> command.done.complete(true));
+                        persistAllAsync(command.events, _ -> command.done.complete(true));
                     })
                     .match(Delete.class, command -> {
                         pending = command.done;
                         deleteMessages(command.toSequenceNr);
                     })
-                    .match(DeleteMessagesSuccess.class, success -> pending.complete(true))
+                    .match(DeleteMessagesSuccess.class, _ -> pending.complete(true))
                     .build();
         }
 

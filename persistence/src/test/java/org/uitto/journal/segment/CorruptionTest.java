@@ -237,7 +237,7 @@ final class CorruptionTest {
     void withoutCheckpointTheNextGroupRevealsACorruptFullGroup(int damagedBytes) throws IOException {
         SimulatedDirectory large = new SimulatedDirectory();
         StoreSettings settings = new StoreSettings("", new UUID(1, 2), 32 << 20, 0);
-        try (SegmentStore store = SegmentStore.open(large, settings, Runnable::run, warning -> {})) {
+        try (SegmentStore store = SegmentStore.open(large, settings, Runnable::run, _ -> {})) {
             for (int sequenceNr = 1; sequenceNr <= 4; sequenceNr++) {
                 byte[] payload = new byte[3_900_000];
                 Arrays.fill(payload, (byte) sequenceNr);
@@ -252,7 +252,7 @@ final class CorruptionTest {
         large.remove(FileNames.SYNCED);
 
         JournalDamagedException damage = assertThrows(
-                JournalDamagedException.class, () -> SegmentStore.open(large, settings, Runnable::run, warning -> {}));
+                JournalDamagedException.class, () -> SegmentStore.open(large, settings, Runnable::run, _ -> {}));
 
         assertEquals(2, damage.sequenceNr().orElseThrow());
     }
@@ -276,7 +276,7 @@ final class CorruptionTest {
         try (SegmentStore store = Script.open(damaged, new ArrayList<>())) {
             assertEquals(contents, Script.contents(store), how);
             return false;
-        } catch (JournalException e) {
+        } catch (JournalException _) {
             return true;
         }
     }
@@ -293,7 +293,7 @@ final class CorruptionTest {
             boolean isLost = !left.equals(contents);
             assertTrue(!isLost || warnings.stream().anyMatch(warning -> warning.contains("torn tail")), "reported");
             return isLost;
-        } catch (JournalException e) {
+        } catch (JournalException _) {
             return false;
         }
     }

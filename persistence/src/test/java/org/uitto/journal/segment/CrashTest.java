@@ -86,7 +86,7 @@ final class CrashTest {
             disk.failAt(step, CrashableDirectory.Fault.IO_ERROR);
             try {
                 script.run(store, GROUPS);
-            } catch (JournalLatchedException e) {
+            } catch (JournalLatchedException _) {
                 latchings++;
                 int stepsBefore = disk.steps();
 

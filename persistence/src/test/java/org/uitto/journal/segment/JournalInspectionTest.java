@@ -105,7 +105,7 @@ final class JournalInspectionTest {
             JournalReport report = verify(changed);
             findings = report.findings();
             isSound = report.isSound();
-        } catch (JournalRefusedException e) {
+        } catch (JournalRefusedException _) {
             return true;
         }
         assertFalse(findings.isEmpty(), how);
@@ -137,8 +137,8 @@ final class JournalInspectionTest {
         if (numbers.isEmpty()) {
             return (int) file.sizeBytes();
         }
-        SegmentVerifier verifier = new SegmentVerifier(disk, file, numbers.get(0), record -> {});
-        verifier.readIntact(Integer.MAX_VALUE, (end, chain) -> {});
+        SegmentVerifier verifier = new SegmentVerifier(disk, file, numbers.getFirst(), _ -> {});
+        verifier.readIntact(Integer.MAX_VALUE, (_, _) -> {});
         return verifier.end;
     }
 
@@ -157,7 +157,7 @@ final class JournalInspectionTest {
 
     private boolean isSpare(String name) {
         List<Long> numbers = FileNames.segmentNumbers(disk.list());
-        return name.equals(FileNames.segment(numbers.get(numbers.size() - 1)));
+        return name.equals(FileNames.segment(numbers.getLast()));
     }
 
     private void reportTailsOfZeros(int step) throws IOException {
@@ -192,7 +192,7 @@ final class JournalInspectionTest {
     void reportsEverySegmentInPlaceOfAnother() throws IOException {
         SimulatedDirectory foreign = new SimulatedDirectory();
         StoreSettings settings = new StoreSettings("test/one", new UUID(5, 6), Script.SEGMENT_BYTES, 0);
-        try (SegmentStore store = SegmentStore.open(foreign, settings, Runnable::run, warning -> {})) {
+        try (SegmentStore store = SegmentStore.open(foreign, settings, Runnable::run, _ -> {})) {
             new Script(3).run(store, 25);
         }
         List<Long> numbers = FileNames.segmentNumbers(disk.list());
@@ -245,7 +245,7 @@ final class JournalInspectionTest {
                         name,
                         at - RecordFormat.EVENTS_PAYLOAD,
                         Optional.of(new Range("a", 5, 5)),
-                        findings.get(0).what())),
+                        findings.getFirst().what())),
                 findings);
     }
 

@@ -319,7 +319,7 @@ final class JournalRepairTest {
     private static void checkIntactOrRefused(SegmentStore store, String persistenceId, String how) throws IOException {
         try {
             assertEquals(9, store.highestSequenceNr(persistenceId), how);
-        } catch (JournalDamagedException e) {
+        } catch (JournalDamagedException _) {
             return;
         }
         Script.checkEvents(store, persistenceId, 1, 9);

@@ -25,7 +25,7 @@ final class SimulatedDirectory extends CrashableDirectory<SimulatedDirectory.Con
     }
 
     private long capacityBytes = Long.MAX_VALUE / 2;
-    private Consumer<BooleanSupplier> whileCreating = hurry -> {};
+    private Consumer<BooleanSupplier> whileCreating = _ -> {};
     private Action beforeForce = () -> {};
 
     /** A concurrent operation on the disk. */

@@ -65,12 +65,12 @@ final class TwoWritersTest {
             List<SegmentStore> later = new ArrayList<>();
             disk.beforeForce(() -> {
                 later.add(openToo());
-                write(later.get(0), "b", 1, 1);
+                write(later.getFirst(), "b", 1, 1);
             });
 
             assertThrows(JournalLatchedException.class, () -> write(earlier, "a", 4, 4));
 
-            later.get(0).close();
+            later.getFirst().close();
         }
     }
 
@@ -106,7 +106,7 @@ final class TwoWritersTest {
         try (JournalInspection inspection = JournalInspection.of(beforeAll)) {
             JournalReport report = inspection.verify();
             assertFalse(report.isSound());
-            assertEquals(WriterConflictMarker.FILE, report.findings().get(0).file());
+            assertEquals(WriterConflictMarker.FILE, report.findings().getFirst().file());
         }
     }
 }

@@ -23,7 +23,7 @@ class RoundTripCandidateFinderTest {
 
     private record Order(List<Item> list, Map<String, Item> map) {}
 
-    private final RoundTripCandidateFinder finder = new RoundTripCandidateFinder(type -> false, type -> false, 100);
+    private final RoundTripCandidateFinder finder = new RoundTripCandidateFinder(_ -> false, _ -> false, 100);
 
     private boolean isDue(Map<String, Long> map, Set<String> set) {
         map.put("a", 1L);

@@ -125,7 +125,7 @@ class CompactedLogTest {
         assertTrue(index == naive.base.index() || naive.lengthBytes(index + 1, lastIndex) >= keptBytes, where);
         if (index < lastIndex) {
             long firstBatchEnds = Math.min(
-                    log.read(index + 1, lastIndex, Long.MAX_VALUE).get(0).lastIndex(), lastIndex);
+                    log.read(index + 1, lastIndex, Long.MAX_VALUE).getFirst().lastIndex(), lastIndex);
             assertTrue(naive.lengthBytes(firstBatchEnds + 1, lastIndex) < keptBytes, where);
         }
     }
@@ -165,7 +165,7 @@ class CompactedLogTest {
         assertTrue(log.contains(new LogPosition(3, 5)));
         assertFalse(log.contains(new LogPosition(2, 3)), "compacted positions are unknown");
         assertEquals(Optional.of(snapshot(3, 6)), log.snapshot());
-        assertEquals(6, log.read(6, 8, Long.MAX_VALUE).get(0).firstIndex());
+        assertEquals(6, log.read(6, 8, Long.MAX_VALUE).getFirst().firstIndex());
     }
 
     @Test

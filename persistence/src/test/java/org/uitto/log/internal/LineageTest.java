@@ -27,7 +27,7 @@ class LineageTest {
     private static Lineage after(Lineage before, EntryBatch entry) {
         Lineage[] after = {before};
         entry.payloads()
-                .forEach((kind, array, offset, length) -> after[0] =
+                .forEach((_, array, offset, length) -> after[0] =
                         LineageFormat.after(before, entry.first(), EntryMetadata.ofBytes(array, offset, length)));
         return after[0];
     }
@@ -36,7 +36,7 @@ class LineageTest {
         long term = LogRewriter.termAfter(1, nowMillis);
         return LogRewriter.historyStart(new LogPosition(1, backupIndex), term, identity(historyId), 10, nowMillis)
                 .batches()
-                .get(0);
+                .getFirst();
     }
 
     @Test
@@ -55,7 +55,7 @@ class LineageTest {
     void aRecoverySharesOnlyTheEntriesThatWereKnownToBeCommitted() {
         EntryBatch start = LogRewriter.historyStart(new LogPosition(1, 8), 5, 1_000, identity(222), 10, NOW_MILLIS)
                 .batches()
-                .get(0);
+                .getFirst();
 
         Lineage recovered = after(ORIGINAL, start);
 

@@ -140,7 +140,7 @@ class CompactionCrashTest {
                             new SplittableRandom(starts)::nextLong,
                             logOwner.getRef()),
                     "log-");
-            StorageSetup setup = new StorageSetup(GROUP, SELF, PART_BYTES, 4, (to, message) -> {}, System::nanoTime);
+            StorageSetup setup = new StorageSetup(GROUP, SELF, PART_BYTES, 4, (_, _) -> {}, System::nanoTime);
             snapshots = actor(SnapshotStorage.props(setup, snapshotOwner.getRef()), "snapshots-");
             recovered = logOwner.expectMessageClass(Recovered.class, TIMEOUT).log();
         }

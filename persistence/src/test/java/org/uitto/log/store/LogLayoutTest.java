@@ -132,7 +132,7 @@ class LogLayoutTest {
 
     @Test
     void batchSliceIsEncodedLikeAWholeBatch() throws KryoSerializationException {
-        EntryBatch slice = twoBatches().batches().get(0).from(301);
+        EntryBatch slice = twoBatches().batches().getFirst().from(301);
 
         check.golden(
                 new LogMutations(List.of(new EntriesAppended(new LogPosition(2, 300), List.of(slice)))),

@@ -126,7 +126,7 @@ class LogStoreTest {
 
     private static List<EntryBatch> contents(LogView log) {
         return LongStream.rangeClosed(1, log.last().index())
-                .mapToObj(index -> log.read(index, index, Long.MAX_VALUE).get(0))
+                .mapToObj(index -> log.read(index, index, Long.MAX_VALUE).getFirst())
                 .toList();
     }
 
@@ -147,7 +147,7 @@ class LogStoreTest {
             assertEquals(start, recovered.incarnation());
             LogMutations event = (LogMutations) script.events().get((int) start - 1);
             assertEquals(
-                    new Started(start, recovered.nonce()), event.mutations().get(0));
+                    new Started(start, recovered.nonce()), event.mutations().getFirst());
         }
     }
 

@@ -31,7 +31,7 @@ public final class ScriptedSnapshotStore extends SnapshotStore {
 
     /** Returns the script with this name, creating it on the first call. */
     static Script of(String name) {
-        return SCRIPTS.computeIfAbsent(name, added -> new Script());
+        return SCRIPTS.computeIfAbsent(name, _ -> new Script());
     }
 
     /** The type of a store operation. */
@@ -91,7 +91,7 @@ public final class ScriptedSnapshotStore extends SnapshotStore {
 
         /** Returns a live view of the parts of this persistence id, by number. */
         NavigableMap<Long, byte[]> parts(String persistenceId) {
-            return stored.computeIfAbsent(persistenceId, added -> new TreeMap<>());
+            return stored.computeIfAbsent(persistenceId, _ -> new TreeMap<>());
         }
 
         private synchronized <T> Future<T> done(Kind kind, Supplier<T> action) {

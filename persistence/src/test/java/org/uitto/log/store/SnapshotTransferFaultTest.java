@@ -83,7 +83,7 @@ class SnapshotTransferFaultTest extends SnapshotTransferScenario {
         StoredSnapshot damaged = nodes.keep("a", 7, STATE);
         nodes.keep("b", 7, STATE);
         script.parts(SnapshotNodes.slotId("a", damaged.slot()))
-                .computeIfPresent(part, (number, bytes) -> new byte[bytes.length]);
+                .computeIfPresent(part, (_, bytes) -> new byte[bytes.length]);
         fetch("a");
 
         // All chunks are sent, because the corruption is detected only at the end.
@@ -110,7 +110,7 @@ class SnapshotTransferFaultTest extends SnapshotTransferScenario {
         StoredSnapshot damaged = nodes.keep("a", 7, STATE);
         nodes.keep("b", 7, STATE);
         var parts = script.parts(SnapshotNodes.slotId("a", damaged.slot()));
-        parts.computeIfPresent(2L, (number, bytes) -> isLost ? null : new byte[0]);
+        parts.computeIfPresent(2L, (_, _) -> isLost ? null : new byte[0]);
         fetch("a");
         Sent sent = nodes.next(Sent.class);
         while (!(sent.message() instanceof Chunk chunk && chunk.bytes().isEmpty())) {

@@ -63,7 +63,7 @@ public final class CandidateRules extends Rules<Candidate> {
         LogPosition last = node.log().last();
         LogPosition noOp = new LogPosition(state.term(), last.index() + 1);
         Map<NodeId, Progress> progress =
-                peers().collect(Collectors.toMap(peer -> peer, peer -> Progress.probing(noOp.index(), nowNanos)));
+                peers().collect(Collectors.toMap(peer -> peer, _ -> Progress.probing(noOp.index(), nowNanos)));
         // The vote was written after the whole log, so the log is durable by now.
         Leader leader = new Leader(
                 state.current(),

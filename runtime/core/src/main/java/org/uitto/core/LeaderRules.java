@@ -71,7 +71,7 @@ public final class LeaderRules extends Rules<Leader> {
             return stepDown();
         }
         Map<NodeId, Progress> progress = new HashMap<>(state.progress());
-        progress.replaceAll((peer, each) -> each.isOverdue(node.limits(), nowNanos) ? each.resetForResend() : each);
+        progress.replaceAll((_, each) -> each.isOverdue(node.limits(), nowNanos) ? each.resetForResend() : each);
         boolean idle = state.durableIndex() == node.log().last().index();
         Leader withDiskChecked = idle ? state.withDisk(state.durableIndex(), nowNanos) : state;
         Leader next = transfers(withDiskChecked.withProgress(progress)).abortIfFailed();
@@ -411,7 +411,7 @@ public final class LeaderRules extends Rules<Leader> {
         return new GroupIdentityRules(node)
                 .identityToAppend(leader)
                 .map(identity ->
-                        appended(node, leader, identity.toEntry()).writes().get(0))
+                        appended(node, leader, identity.toEntry()).writes().getFirst())
                 .map(transition::write)
                 .orElse(transition);
     }

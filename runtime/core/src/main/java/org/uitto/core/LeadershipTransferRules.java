@@ -60,7 +60,7 @@ record LeadershipTransferRules(NodeView node, Leader leader, long nowNanos) {
             return bestSuccessor();
         }
         return wanted.filter(this::canTakeOver)
-                .filter(target -> recentlyFailedTarget().isEmpty());
+                .filter(_ -> recentlyFailedTarget().isEmpty());
     }
 
     /** Returns the target of a recently aborted transfer. */

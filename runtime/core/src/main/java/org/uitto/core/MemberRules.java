@@ -72,7 +72,7 @@ record MemberRules(NodeView node, long nowNanos) {
         next.peersOf(node.self()).forEach(peer -> progress.putIfAbsent(peer, unknown));
         Transition appended = LeaderRules.appended(
                 node, leader.withProgress(progress), Payloads.single(EntryKind.CONFIGURATION, next.toBytes()));
-        return transition.next(appended.next()).write(appended.writes().get(0));
+        return transition.next(appended.next()).write(appended.writes().getFirst());
     }
 
     /**

@@ -197,8 +197,7 @@ public record Membership(NodeView node, Leader leader, long nowNanos) {
         }
         return voterWithoutStorage(present)
                 .flatMap(this::admitting)
-                .or(() -> Optional.of(present.jointWith(present.target()))
-                        .filter(joint -> areTargetVotersReady(present)));
+                .or(() -> Optional.of(present.jointWith(present.target())).filter(_ -> areTargetVotersReady(present)));
     }
 
     /** Returns a former member that is being added again and whose storage is no longer in the configuration. */
@@ -282,8 +281,7 @@ public record Membership(NodeView node, Leader leader, long nowNanos) {
         Configuration present = node.configuration();
         Optional<StorageId> reported = node.storages().latestStart(newcomer).map(NodeIncarnation::storage);
         boolean isNewStorage = present.isMember(newcomer) && !reported.equals(present.storageOf(newcomer));
-        return reported.filter(storage -> isNewStorage && mayReconfigure())
-                .map(storage -> present.with(newcomer, storage));
+        return reported.filter(_ -> isNewStorage && mayReconfigure()).map(storage -> present.with(newcomer, storage));
     }
 
     /**

@@ -39,7 +39,7 @@ public record NodeView(
             StorageView storages,
             ProtocolLimits limits,
             long startedAtNanos) {
-        this(self, initial, log, storages, limits, startedAtNanos, index -> true);
+        this(self, initial, log, storages, limits, startedAtNanos, _ -> true);
     }
 
     /** Returns the current configuration: the newest in the log, committed or not (paper §6). */

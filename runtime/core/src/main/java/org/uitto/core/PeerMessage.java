@@ -119,9 +119,7 @@ public sealed interface PeerMessage {
 
         /** Returns the last index at which the follower's log matches the leader's if it accepts this request. */
         public long lastIndex() {
-            return batches.isEmpty()
-                    ? prev.index()
-                    : batches.get(batches.size() - 1).lastIndex();
+            return batches.isEmpty() ? prev.index() : batches.getLast().lastIndex();
         }
 
         @Override

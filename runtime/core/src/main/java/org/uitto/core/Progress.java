@@ -124,7 +124,7 @@ public record Progress(
 
     /** Returns whether the oldest message in flight has timed out. */
     boolean isOverdue(ProtocolLimits limits, long nowNanos) {
-        return !inFlight.isEmpty() && nowNanos - inFlight.get(0).sentAtNanos() >= limits.resendNanos();
+        return !inFlight.isEmpty() && nowNanos - inFlight.getFirst().sentAtNanos() >= limits.resendNanos();
     }
 
     /** Returns whether the follower has acknowledged every message in time for {@code durationNanos}. */

@@ -58,7 +58,7 @@ record StorageRules(NodeView node, RoleState state) {
         return node.log()
                 .configurations()
                 .flatMap(known -> known.storageOf(node.self()).stream())
-                .reduce((earlier, later) -> later);
+                .reduce((_, later) -> later);
     }
 
     /** Changes {@code transition}, which ends in the rejoining role, so that this node becomes a regular follower. */

@@ -55,7 +55,7 @@ class ElectionRulesTest {
 
     private static boolean granted(Transition transition) {
         List<PeerMessage> sent = SoloNode.messagesTo(B, transition);
-        return sent.size() == 1 && sent.get(0) instanceof RequestVoteReply reply && reply.granted();
+        return sent.size() == 1 && sent.getFirst() instanceof RequestVoteReply reply && reply.granted();
     }
 
     @Test
@@ -259,7 +259,7 @@ class ElectionRulesTest {
         assertEquals(List.of(new RequestVoteReply(3, A, false)), SoloNode.messagesTo(B, vote));
         assertInstanceOf(
                 PeerMessage.Conflict.class,
-                ((AppendEntriesReply) SoloNode.messagesTo(B, append).get(0)).outcome());
+                ((AppendEntriesReply) SoloNode.messagesTo(B, append).getFirst()).outcome());
         assertEquals(List.of(new HeartbeatReply(3, A, 0, false)), SoloNode.messagesTo(B, heartbeat));
         assertEquals(before, node.state);
         assertEquals(List.of(), append.writes());
@@ -288,10 +288,10 @@ class ElectionRulesTest {
 
         Transition elected = node.on(new RequestVoteReply(3, B, true));
 
-        EntriesAppended noOp = (EntriesAppended) elected.writes().get(0);
+        EntriesAppended noOp = (EntriesAppended) elected.writes().getFirst();
         assertEquals(at(2, 2), noOp.prev());
         assertEquals(at(3, 3), noOp.last());
-        noOp.batches().get(0).payloads().forEach((kind, array, offset, length) -> assertEquals(EntryKind.NO_OP, kind));
+        noOp.batches().getFirst().payloads().forEach((kind, _, _, _) -> assertEquals(EntryKind.NO_OP, kind));
         assertEquals(3, node.leader().noOpIndex());
         assertEquals(2, node.leader().durableIndex(), "its vote was written after its whole log");
         assertEquals(Optional.of(A), node.state.leader());

@@ -51,7 +51,7 @@ class FollowerReadIndexTest {
 
         assertEquals(before, leader.state, "The request renews neither a lease nor the contact");
         assertEquals(1, replied.sendNow().size());
-        Heartbeat reply = (Heartbeat) messagesTo(follower, replied).get(0);
+        Heartbeat reply = (Heartbeat) messagesTo(follower, replied).getFirst();
         assertEquals(new Heartbeat(4, A, reply.commitIndex(), ROUND, true), reply);
         return reply.commitIndex();
     }

@@ -43,7 +43,7 @@ class FollowerRulesTest {
     }
 
     private static AppendOutcome outcome(Transition transition) {
-        return ((AppendEntriesReply) SoloNode.messagesTo(B, transition).get(0)).outcome();
+        return ((AppendEntriesReply) SoloNode.messagesTo(B, transition).getFirst()).outcome();
     }
 
     @Test
@@ -80,7 +80,7 @@ class FollowerRulesTest {
 
         Transition appended = node.on(append(at(1, 2), List.of(batch(4, 3, 3), batch(5, 6, 2)), 0));
 
-        EntriesAppended write = (EntriesAppended) appended.writes().get(0);
+        EntriesAppended write = (EntriesAppended) appended.writes().getFirst();
         assertEquals(at(4, 3), write.prev());
         assertEquals(
                 List.of(at(4, 4), at(5, 6)),

@@ -105,9 +105,9 @@ class LeaderRejoinRulesTest {
         node.peerRestartedOn(C, NEW);
 
         Transition told = node.on(stored(4, C, 4));
-        EntriesAppended entry = (EntriesAppended) told.writes().get(0);
+        EntriesAppended entry = (EntriesAppended) told.writes().getFirst();
         Configuration next =
-                Configuration.ofBytes(entry.batches().get(0).payloads().firstBody());
+                Configuration.ofBytes(entry.batches().getFirst().payloads().firstBody());
         assertEquals(Optional.of(NEW), next.storageOf(C));
         assertEquals(Optional.of(storageOf(B)), next.storageOf(B));
 
@@ -132,7 +132,7 @@ class LeaderRejoinRulesTest {
 
         Transition greeted = node.on(new Hello(4, C, start));
 
-        assertInstanceOf(EntriesAppended.class, greeted.writes().get(0));
+        assertInstanceOf(EntriesAppended.class, greeted.writes().getFirst());
         assertEquals(1, messagesTo(C, greeted).size());
     }
 
@@ -176,7 +176,7 @@ class LeaderRejoinRulesTest {
         Transition refused = node.on(new AppendEntriesReply(4, C, new Conflict(4, new LogPosition(1, 2))));
 
         assertEquals(Trust.FORGETFUL, node.progressOf(C).trust());
-        HelloReply reply = (HelloReply) messagesTo(C, refused).get(0);
+        HelloReply reply = (HelloReply) messagesTo(C, refused).getFirst();
         assertTrue(reply.forgotten());
         node.on(matched(4, C, 4));
         assertEquals(Trust.FORGETFUL, node.progressOf(C).trust(), "until it shows another storage");

@@ -305,10 +305,10 @@ class LeaderRulesTest {
             node.assume(B, Progress.probing(next, node.nowNanos));
 
             AppendEntries request =
-                    (AppendEntries) SoloNode.messagesTo(B, node.replicate()).get(0);
+                    (AppendEntries) SoloNode.messagesTo(B, node.replicate()).getFirst();
 
             assertEquals(node.log.positionAt(next - 1), request.prev());
-            assertEquals(next, request.batches().get(0).firstIndex());
+            assertEquals(next, request.batches().getFirst().firstIndex());
             assertEquals(5, request.lastIndex());
         }
     }

@@ -173,7 +173,7 @@ class LeadershipTransferRulesTest {
         successor.on(new AppendEntries(4, B, successor.log.last(), List.of(), 2));
         successor.on(new TimeoutNow(4, B));
 
-        assertInstanceOf(RequestVote.class, messagesTo(C, standing).get(0));
+        assertInstanceOf(RequestVote.class, messagesTo(C, standing).getFirst());
         assertInstanceOf(Candidate.class, successor.state);
         assertEquals(5, successor.state.term());
     }

@@ -49,14 +49,14 @@ class LogRepairTest {
     /** Returns a log with the prefix {@code common}, followed by randomly increasing terms. */
     private static long[] randomTerms(SplittableRandom random, List<Long> common, int length, int terms, int parity) {
         List<Long> all = new ArrayList<>(common);
-        long term = common.isEmpty() ? 1 : common.get(common.size() - 1);
+        long term = common.isEmpty() ? 1 : common.getLast();
         while (all.size() < length) {
             if (random.nextInt(4) == 0) {
                 term = Math.min(terms, term + 1 + random.nextInt(3));
             }
             // After the logs diverge, their terms are disjoint, because only one leader creates entries in a term.
             long own = term + Math.floorMod(parity - term, 2);
-            all.add(Math.max(own, all.isEmpty() ? 0 : all.get(all.size() - 1)));
+            all.add(Math.max(own, all.isEmpty() ? 0 : all.getLast()));
             term = own;
         }
         return all.stream().mapToLong(Long::longValue).toArray();

@@ -121,7 +121,7 @@ class MembershipTest {
         assertEquals(Set.of(A, B, C, D), configuration().target());
 
         replicateAllTo(B);
-        assertInstanceOf(AppendEntries.class, messagesTo(D, leader.replicate()).get(0));
+        assertInstanceOf(AppendEntries.class, messagesTo(D, leader.replicate()).getFirst());
         leader.storages.started(D, OF_D, 1);
         leader.on(new AppendEntriesReply(2, D, new Stored(leader.log.last().index())));
         assertEquals(Optional.of(OF_D), configuration().storageOf(D));
@@ -151,7 +151,7 @@ class MembershipTest {
 
         leader.on(new PeerMessage.HeartbeatReply(2, D, 0, false));
 
-        assertInstanceOf(AppendEntries.class, messagesTo(D, leader.replicate()).get(0));
+        assertInstanceOf(AppendEntries.class, messagesTo(D, leader.replicate()).getFirst());
     }
 
     @Test
@@ -254,7 +254,7 @@ class MembershipTest {
         Transition asked = leader.on(new RequestPreVote(2, C, at(2, 3)));
         assertInstanceOf(Leader.class, leader.state);
         assertTrue(asked.next().term() == 2);
-        assertInstanceOf(AppendEntries.class, messagesTo(C, leader.replicate()).get(0));
+        assertInstanceOf(AppendEntries.class, messagesTo(C, leader.replicate()).getFirst());
         replicateAllTo(C);
         leader.heartbeatTick();
 

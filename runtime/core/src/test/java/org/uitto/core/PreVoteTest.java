@@ -44,7 +44,7 @@ import org.uitto.log.TermAndVote;
 /** Pre-vote, leader stickiness and check-quorum (thesis §4.2.3, §6.2, §9.6); scenarios B. */
 class PreVoteTest {
     private static boolean wouldGrant(Transition transition, NodeId asker) {
-        return ((RequestPreVoteReply) SoloNode.messagesTo(asker, transition).get(0)).granted();
+        return ((RequestPreVoteReply) SoloNode.messagesTo(asker, transition).getFirst()).granted();
     }
 
     /** Delivers the requests of {@code asker} to {@code answerer}, and the replies back. */
@@ -150,12 +150,12 @@ class PreVoteTest {
         SoloNode second = new SoloNode(
                 B, THREE, log(1, 3), new Follower(new TermAndVote(3, Optional.empty()), 0, Optional.empty()));
         RequestPreVote ofFirst =
-                (RequestPreVote) SoloNode.messagesTo(B, first.electionTimeout()).get(0);
+                (RequestPreVote) SoloNode.messagesTo(B, first.electionTimeout()).getFirst();
         RequestPreVote ofSecond = (RequestPreVote)
-                SoloNode.messagesTo(A, second.electionTimeout()).get(0);
+                SoloNode.messagesTo(A, second.electionTimeout()).getFirst();
 
-        PeerMessage toFirst = SoloNode.messagesTo(A, second.on(ofFirst)).get(0);
-        PeerMessage toSecond = SoloNode.messagesTo(B, first.on(ofSecond)).get(0);
+        PeerMessage toFirst = SoloNode.messagesTo(A, second.on(ofFirst)).getFirst();
+        PeerMessage toSecond = SoloNode.messagesTo(B, first.on(ofSecond)).getFirst();
         first.on(toFirst);
         second.on(toSecond);
 
@@ -185,7 +185,7 @@ class PreVoteTest {
             boolean givesWay = before instanceof PreCandidate && term >= before.term();
             assertEquals(givesWay ? new Follower(before.current(), 0, Optional.empty()) : before, node.state);
             // Granting a pre-vote postpones the timer, to avoid a split vote; otherwise the timer keeps running.
-            boolean granted = ((RequestPreVoteReply) answer.sendNow().get(0).message()).granted();
+            boolean granted = ((RequestPreVoteReply) answer.sendNow().getFirst().message()).granted();
             assertEquals(granted ? ElectionTimer.POSTPONE : ElectionTimer.KEEP, answer.timer());
         }
     }

@@ -121,7 +121,7 @@ class QuiescenceRulesTest {
         node.peerRestarted(C);
         assertFalse(isIdle(node), "c may have lost what it had");
 
-        AppendEntries question = (AppendEntries) messagesTo(C, node.replicate()).get(0);
+        AppendEntries question = (AppendEntries) messagesTo(C, node.replicate()).getFirst();
         assertEquals(new AppendEntries(4, A, at(4, 3), List.of(), 3), question);
         assertEquals(List.of(), messagesTo(C, node.replicate()));
         matched(node, C);
@@ -200,17 +200,17 @@ class QuiescenceRulesTest {
         for (Quiescent other : List.of(quiescent(4, 2), quiescent(4, 4), quiescent(3, 3), quiescent(5, 3))) {
             SoloNode node = followingAll();
             assertInstanceOf(
-                    Hello.class, messagesTo(B, node.leaderQuiescent(other)).get(0));
+                    Hello.class, messagesTo(B, node.leaderQuiescent(other)).getFirst());
             assertFalse(node.state.isQuiescent());
         }
         SoloNode uncommitted = following(B, 4, log(1, 3, 4));
         assertInstanceOf(
                 Hello.class,
-                messagesTo(B, uncommitted.leaderQuiescent(quiescent(4, 3))).get(0));
+                messagesTo(B, uncommitted.leaderQuiescent(quiescent(4, 3))).getFirst());
         SoloNode leaderless = SoloNode.follower(4, log(1, 3, 4));
         assertInstanceOf(
                 Hello.class,
-                messagesTo(B, leaderless.leaderQuiescent(quiescent(4, 3))).get(0));
+                messagesTo(B, leaderless.leaderQuiescent(quiescent(4, 3))).getFirst());
     }
 
     @Test
@@ -221,7 +221,7 @@ class QuiescenceRulesTest {
 
         Transition asked = node.on(new RequestPreVote(4, C, at(4, 3)));
 
-        assertFalse(((RequestPreVoteReply) messagesTo(C, asked).get(0)).granted());
+        assertFalse(((RequestPreVoteReply) messagesTo(C, asked).getFirst()).granted());
     }
 
     @Test
@@ -235,7 +235,7 @@ class QuiescenceRulesTest {
         assertEquals(ElectionTimer.HASTEN, woken.timer());
         assertFalse(node.state.isQuiescent());
         Transition asked = node.on(new RequestPreVote(4, C, at(4, 3)));
-        assertTrue(((RequestPreVoteReply) messagesTo(C, asked).get(0)).granted());
+        assertTrue(((RequestPreVoteReply) messagesTo(C, asked).getFirst()).granted());
     }
 
     @Test

@@ -235,8 +235,8 @@ class RejoinRulesTest {
         Transition greeted = node.on(new Hello(0, B, new NodeIncarnation(NEW, 1, 2)));
         Transition earlier = node.on(new Hello(0, B, new NodeIncarnation(storageOf(B), 2, 2)));
 
-        assertEquals(storageOf(B), ((HelloReply) messagesTo(B, greeted).get(0)).known());
-        assertEquals(NEW, ((HelloReply) messagesTo(B, earlier).get(0)).known());
+        assertEquals(storageOf(B), ((HelloReply) messagesTo(B, greeted).getFirst()).known());
+        assertEquals(NEW, ((HelloReply) messagesTo(B, earlier).getFirst()).known());
     }
 
     @Test
@@ -246,7 +246,7 @@ class RejoinRulesTest {
 
         Transition greeted = node.on(new Hello(0, B, new NodeIncarnation(storageOf(B), 1, 2)));
 
-        assertEquals(storageOf(B), ((HelloReply) messagesTo(B, greeted).get(0)).known());
+        assertEquals(storageOf(B), ((HelloReply) messagesTo(B, greeted).getFirst()).known());
     }
 
     @Test
@@ -306,7 +306,7 @@ class RejoinRulesTest {
 
         Transition greeted = node.on(new Hello(0, B, new NodeIncarnation(storageOf(B), 3, 1)));
 
-        HelloReply reply = (HelloReply) messagesTo(B, greeted).get(0);
+        HelloReply reply = (HelloReply) messagesTo(B, greeted).getFirst();
         assertTrue(reply.forgotten());
     }
 

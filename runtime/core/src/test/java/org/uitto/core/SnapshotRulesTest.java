@@ -173,7 +173,7 @@ class SnapshotRulesTest {
 
         assertEquals(Optional.empty(), transition.consequence(SnapshotNeeded.class));
         AppendEntriesReply reply =
-                (AppendEntriesReply) messagesTo(B, transition).get(0);
+                (AppendEntriesReply) messagesTo(B, transition).getFirst();
         assertEquals(3, reply.term());
         assertInstanceOf(Conflict.class, reply.outcome());
     }
@@ -252,7 +252,7 @@ class SnapshotRulesTest {
         node.on(new AppendEntriesReply(3, B, new Matched(4)));
         Transition transition = node.replicate();
 
-        AppendEntries request = (AppendEntries) messagesTo(B, transition).get(0);
+        AppendEntries request = (AppendEntries) messagesTo(B, transition).getFirst();
         assertEquals(new LogPosition(2, 4), request.prev());
     }
 

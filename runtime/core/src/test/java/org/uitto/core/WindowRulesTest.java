@@ -71,9 +71,9 @@ class WindowRulesTest {
             node.propose(entriesOf100Bytes(6)); // The log would join smaller batches.
         }
 
-        AppendEntries first = sentTo(B, node.replicate()).get(0);
+        AppendEntries first = sentTo(B, node.replicate()).getFirst();
         acknowledge(node, B, first.lastIndex());
-        AppendEntries second = sentTo(B, node.replicate()).get(0);
+        AppendEntries second = sentTo(B, node.replicate()).getFirst();
 
         assertEquals(1_000, first.batches().size());
         assertEquals(first.lastIndex(), second.prev().index());
@@ -83,7 +83,7 @@ class WindowRulesTest {
     @Test
     void keepsProbePositionWhenAnUnmatchedFollowerRestarts() {
         SoloNode node = leader(4, THREE, log(1, 2, 2, 3));
-        long before = sentTo(B, node.replicate()).get(0).prev().index();
+        long before = sentTo(B, node.replicate()).getFirst().prev().index();
 
         node.peerRestarted(B);
 
@@ -124,7 +124,7 @@ class WindowRulesTest {
         List<AppendEntries> next = sentTo(B, node.replicate());
 
         assertEquals(1, next.size());
-        assertEquals(21, next.get(0).prev().index());
+        assertEquals(21, next.getFirst().prev().index());
         assertEquals(List.of(), sentTo(C, node.replicate()), "another follower's window is its own");
     }
 
@@ -144,7 +144,7 @@ class WindowRulesTest {
 
         List<AppendEntries> gathered = sentTo(B, node.replicate());
         assertEquals(1, gathered.size());
-        assertEquals(22, gathered.get(0).lastIndex());
+        assertEquals(22, gathered.getFirst().lastIndex());
     }
 
     @Test
@@ -208,7 +208,7 @@ class WindowRulesTest {
         List<AppendEntries> again = sentTo(B, node.replicate());
 
         assertEquals(1, again.size(), "one at a time until it answers");
-        assertEquals(1, again.get(0).prev().index());
+        assertEquals(1, again.getFirst().prev().index());
     }
 
     @Test

@@ -85,7 +85,7 @@ public final class ClusterSharding implements Extension {
         this.system = system;
         this.copies = new ResultCodec(system);
         this.routers = key -> groups.computeIfAbsent(
-                key.name(), name -> new EntityTypeRouter(new EntityNode(system), key, EntityCommands::routingIdOf));
+                key.name(), _ -> new EntityTypeRouter(new EntityNode(system), key, EntityCommands::routingIdOf));
     }
 
     /** Returns the extension of {@code system}. */
@@ -113,10 +113,10 @@ public final class ClusterSharding implements Extension {
             List<Class<?>> earlier = hosted.putIfAbsent(key.name(), classes);
             if (earlier != null && !earlier.equals(classes)) {
                 throw new IllegalArgumentException("Entity type " + key.name() + " is already hosted as "
-                        + earlier.get(0).getName() + " and cannot also be "
-                        + classes.get(0).getName() + ": give one of them another name.");
+                        + earlier.getFirst().getName() + " and cannot also be "
+                        + classes.getFirst().getName() + ": give one of them another name.");
             }
-            hostedTypes.computeIfAbsent(key.name(), name -> type).start();
+            hostedTypes.computeIfAbsent(key.name(), _ -> type).start();
             if (!hasHosted.getAndSet(true)) {
                 groupsOf(key)
                         .node()

@@ -77,15 +77,14 @@ public final class EntityErasure {
         EntityTypeRouter router = routers.apply(typeKey);
         CompletionStage<Done> inOwners = router.ask(
                 timeout,
-                (known, remaining) -> withoutMove(typeKey, known)
+                (known, _) -> withoutMove(typeKey, known)
                         .thenCompose(layout ->
                                 eraseInAll(groupsIn(layout, typeKey, Optional.of(entityId)), entityId, deadline)));
         return within(
                 timeout,
                 "erasing entity " + entityId,
-                inOwners.thenCompose(done -> router.ask(
-                        deadline.remaining(),
-                        (layout, remaining) -> eraseMessages(typeKey, layout, entityId, deadline))));
+                inOwners.thenCompose(_ -> router.ask(
+                        deadline.remaining(), (layout, _) -> eraseMessages(typeKey, layout, entityId, deadline))));
     }
 
     /**
@@ -101,7 +100,7 @@ public final class EntityErasure {
                 deadline.remaining());
         for (int i = owner - 1; i >= 0; i--) {
             String former = groups.get(i);
-            erased = erased.thenCompose(done -> eraseIn(
+            erased = erased.thenCompose(_ -> eraseIn(
                     former,
                     entityId,
                     replyTo -> new SplitCommand.EraseMoved<>(entityId, replyTo),
@@ -114,7 +113,7 @@ public final class EntityErasure {
             EntityTypeKey<?> typeKey, GroupLayout layout, String entityId, Deadline deadline) {
         return messagesOf(typeKey, groupsIn(layout, typeKey, Optional.of(entityId)), entityId, deadline::remaining)
                 .run()
-                .thenCompose(done -> requireOwners(typeKey, layout, Optional.of(entityId), deadline.remaining()));
+                .thenCompose(_ -> requireOwners(typeKey, layout, Optional.of(entityId), deadline.remaining()));
     }
 
     /**
@@ -133,7 +132,7 @@ public final class EntityErasure {
                                         ? CompletableFuture.completedFuture(0)
                                         : CompletableFuture.failedFuture(failure)))
                         .toList())
-                .thenApply(counts -> Done.getInstance());
+                .thenApply(_ -> Done.getInstance());
     }
 
     /** A group whose replicas differ rejects a count, but may erase an entity. */
@@ -172,7 +171,7 @@ public final class EntityErasure {
             // Waits until the local replica, from which this system's streams read, has applied the erasure.
             return node.<GroupLayout>query(
                             group, Consistency.linearizable(), SplitCommand.GetLayout::new, MEMBER_TIMEOUT)
-                    .handle((layout, failure) -> Done.getInstance());
+                    .handle((_, _) -> Done.getInstance());
         });
     }
 
@@ -184,12 +183,12 @@ public final class EntityErasure {
      */
     public CompletionStage<ErasureStatus> status(EntityTypeKey<?> typeKey, String entityId, Duration timeout) {
         ShardingEnvelope.checkId(entityId);
-        return poll(typeKey, Optional.of(entityId), timeout, status -> true, group -> {});
+        return poll(typeKey, Optional.of(entityId), timeout, _ -> true, _ -> {});
     }
 
     /** Like {@link #status(EntityTypeKey, String, Duration)}, for all entities of the type that were erased so far. */
     public CompletionStage<ErasureStatus> status(EntityTypeKey<?> typeKey, Duration timeout) {
-        return poll(typeKey, Optional.empty(), timeout, status -> true, group -> {});
+        return poll(typeKey, Optional.empty(), timeout, _ -> true, _ -> {});
     }
 
     private CompletionStage<ErasureStatus> query(
@@ -215,7 +214,7 @@ public final class EntityErasure {
                                             .extend(own, ofGroup)
                                             .thenCompose(all -> all.isComplete()
                                                     ? requireOwners(typeKey, layout, entityId, perRound)
-                                                            .thenApply(done -> all)
+                                                            .thenApply(_ -> all)
                                                     : CompletableFuture.completedFuture(all)));
                 }));
     }
@@ -255,7 +254,7 @@ public final class EntityErasure {
                 Optional.of(entityId),
                 timeout,
                 status -> status.outstanding().isEmpty(),
-                group -> {});
+                _ -> {});
     }
 
     /**

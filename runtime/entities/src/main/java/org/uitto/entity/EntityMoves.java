@@ -35,7 +35,7 @@ public final class EntityMoves {
      * @throws IllegalArgumentException if {@code log} is not a valid name
      */
     public CompletionStage<Done> toSharedLog(EntityTypeKey<?> typeKey, String log, Duration timeout) {
-        return request(typeKey, Optional.of(log), timeout).run().thenApply(layout -> Done.getInstance());
+        return request(typeKey, Optional.of(log), timeout).run().thenApply(_ -> Done.getInstance());
     }
 
     /**
@@ -44,7 +44,7 @@ public final class EntityMoves {
      * @return as for {@link #toSharedLog}
      */
     public CompletionStage<Done> toOwnGroup(EntityTypeKey<?> typeKey, Duration timeout) {
-        return request(typeKey, Optional.empty(), timeout).run().thenApply(layout -> Done.getInstance());
+        return request(typeKey, Optional.empty(), timeout).run().thenApply(_ -> Done.getInstance());
     }
 
     /**

@@ -37,7 +37,7 @@ public final class EntityRebuild {
 
     static EntityRebuild of(EntityTypeRouter router, EntityTypeKey<?> typeKey) {
         return new EntityRebuild(
-                new RebuildClient(router, typeKey), typeKey, run -> run.all(Optional.empty()), progress -> {});
+                new RebuildClient(router, typeKey), typeKey, run -> run.all(Optional.empty()), _ -> {});
     }
 
     /** Selects one entity. If it does not exist, all counts of the report are 0. */

@@ -45,7 +45,7 @@ public final class EntitySplitting {
             throw new IllegalArgumentException(
                     "Invalid slice " + firstSlice + ": slices go from 0 to " + (EntityTypeKey.SLICES - 1));
         }
-        return new SplitRequest(sharding.groupsOf(typeKey), typeKey, layout -> firstSlice, timeout).run();
+        return new SplitRequest(sharding.groupsOf(typeKey), typeKey, _ -> firstSlice, timeout).run();
     }
 
     /**
@@ -83,7 +83,7 @@ public final class EntitySplitting {
      */
     @InternalApi
     public CompletionStage<GroupLayout> knownLayout(EntityTypeKey<?> typeKey, Duration timeout) {
-        return sharding.groupsOf(typeKey).ask(timeout, (known, remaining) -> CompletableFuture.completedFuture(known));
+        return sharding.groupsOf(typeKey).ask(timeout, (known, _) -> CompletableFuture.completedFuture(known));
     }
 
     /**

@@ -117,7 +117,7 @@ public record GroupLayout(int initialGroups, List<Split> splits) implements Kryo
     public Optional<Split> pending() {
         return splits.isEmpty()
                 ? Optional.empty()
-                : Optional.of(splits.get(splits.size() - 1)).filter(Split::isPending);
+                : Optional.of(splits.getLast()).filter(Split::isPending);
     }
 
     /** Returns the splits that have moved slices in this layout but not in {@code next}, which then comes from a restore. */

@@ -83,7 +83,7 @@ final class HostedEntityType<Command> {
     private GroupLayout layout = GroupLayout.of(0);
 
     private long pollCount;
-    private Consumer<GroupLayout> store = stored -> {};
+    private Consumer<GroupLayout> store = _ -> {};
 
     /** Backs off while the type is unused, because each query wakes its quiescent first group. */
     private volatile Duration backoff = MIN_BACKOFF;
@@ -337,7 +337,7 @@ final class HostedEntityType<Command> {
     private void startOther(SliceRange range) {
         int number = range.number();
         if (number >= layout.initialGroups() && splitOf(number).isBeforeCut()) {
-            CompletableFuture<Boolean> isInUse = planned.computeIfAbsent(number, added -> new CompletableFuture<>());
+            CompletableFuture<Boolean> isInUse = planned.computeIfAbsent(number, _ -> new CompletableFuture<>());
             handovers.initialStateOf(number).thenRun(() -> isInUse.complete(true));
             node.hideUntil(range.groupOf(key), isInUse);
         }
@@ -356,7 +356,7 @@ final class HostedEntityType<Command> {
         return new EntityHostParameters(
                 range,
                 range.groups(),
-                any -> {},
+                _ -> {},
                 isLeader -> autoSplitter.onLeadership(number, isLeader),
                 handovers,
                 splitStateOf(number),

@@ -103,7 +103,7 @@ public final class SimulatedEntityType<Command> {
 
     /** Like {@link EntityErasure#of}, for this type only. */
     public EntityErasure erasure() {
-        return new EntityErasure(router.node(), key -> router);
+        return new EntityErasure(router.node(), _ -> router);
     }
 
     /** Like {@link EntityRebuild#of}. */
@@ -118,7 +118,7 @@ public final class SimulatedEntityType<Command> {
 
     /** Like {@link EntityInspection#scanOf}, for this type only. */
     public EntityScan scan() {
-        return new EntityScan(key -> router, List.of(entity.typeKey()));
+        return new EntityScan(_ -> router, List.of(entity.typeKey()));
     }
 
     /** Like {@link EntityInspection#repairs}. */
@@ -184,7 +184,7 @@ public final class SimulatedEntityType<Command> {
 
     /** Like {@link EntitySplitting#split(EntityTypeKey, int, Duration)}. */
     public CompletionStage<EntityGroup> split(int firstSlice, Duration timeout) {
-        return new SplitRequest(router, entity.typeKey(), layout -> firstSlice, timeout).run();
+        return new SplitRequest(router, entity.typeKey(), _ -> firstSlice, timeout).run();
     }
 
     /** Like {@link EntityMoves#toSharedLog} or, without a log, {@link EntityMoves#toOwnGroup}. */

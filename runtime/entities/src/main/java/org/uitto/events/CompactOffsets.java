@@ -55,7 +55,7 @@ public final class CompactOffsets {
 
     /** Returns the offset that resumes after these positions. */
     public static EventOffset offsetOf(List<EventOffset> positions) {
-        return positions.size() == 1 ? positions.get(0) : EventOffset.NONE.withGroups(positions);
+        return positions.size() == 1 ? positions.getFirst() : EventOffset.NONE.withGroups(positions);
     }
 
     /** Throws an {@link IllegalArgumentException} if there is a {@link #misfit}. */

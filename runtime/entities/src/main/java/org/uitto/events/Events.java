@@ -68,7 +68,7 @@ public final class Events {
         return typed(
                 events,
                 Source.lazySource(stream)
-                        .mapMaterializedValue(started -> NotUsed.getInstance())
+                        .mapMaterializedValue(_ -> NotUsed.getInstance())
                         .map(envelope -> {
                             if (envelope.event() instanceof EntityEvent.SlicesMoved cut
                                     && cut.firstSlice() == 0) { // A split keeps the first slices.

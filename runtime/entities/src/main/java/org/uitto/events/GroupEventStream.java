@@ -45,13 +45,13 @@ final class GroupEventStream {
 
     Source<EventEnvelope<Object>, NotUsed> current() {
         return Source.completionStageSource(pages.committedIndex().thenCompose(this::checkedUpTo))
-                .mapMaterializedValue(started -> NotUsed.getInstance());
+                .mapMaterializedValue(_ -> NotUsed.getInstance());
     }
 
     /** Returns the offset that follows the entries that are committed now. Only a page reveals its history. */
     CompletionStage<EventOffset> end() {
         return pages.committedIndex()
-                .thenCompose(index -> pages.from(Math.max(1, index)).thenApply(page -> {
+                .thenCompose(index -> pages.from(Math.max(1, index)).thenApply(_ -> {
                     offsets.enter(pages.origin().lineage(), index + 1);
                     return storable(offsets.at(index));
                 }));
@@ -62,7 +62,7 @@ final class GroupEventStream {
         if (after.nextIndex() <= lastIndex || isBeforeEvents(after)) {
             return CompletableFuture.completedFuture(upTo(lastIndex));
         }
-        return pages.from(Math.max(1, lastIndex)).thenApply(page -> {
+        return pages.from(Math.max(1, lastIndex)).thenApply(_ -> {
             offsets.enter(pages.origin().lineage(), after.nextIndex());
             return after.index() > lastIndex ? Source.failed(offsetBeyondLog(lastIndex)) : upTo(lastIndex);
         });

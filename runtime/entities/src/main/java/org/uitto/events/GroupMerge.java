@@ -78,7 +78,7 @@ final class GroupMerge {
         return Source.range(0, start.size() - 1)
                 .filter(place -> !start.isWaiting(place) && !start.isFinished(place))
                 .flatMapConcat(place -> eventsOf(place, start.at(place), false).take(1))
-                .filter(envelope -> false);
+                .filter(_ -> false);
     }
 
     private void run(Source<Step, NotUsed> task) {
@@ -186,7 +186,7 @@ final class GroupMerge {
         if (ahead.isEmpty()) {
             return;
         }
-        Split last = ahead.get(ahead.size() - 1);
+        Split last = ahead.getLast();
         Action ifNone = new Action(() -> {
             boolean mayFollow = last.phase() == Split.Phase.CUTTING;
             skipCuts(place, mayFollow ? last.number() - 1 : last.number());
@@ -214,7 +214,7 @@ final class GroupMerge {
     private Source<Step, NotUsed> retriedIfLive(Source<Step, NotUsed> check, Map<Integer, EventOffset> checked) {
         return isLive
                 ? check.recover(new PFBuilder<Throwable, Step>()
-                        .matchAny(failure -> new Action(() -> checkAgain(checked)))
+                        .matchAny(_ -> new Action(() -> checkAgain(checked)))
                         .build())
                 : check;
     }

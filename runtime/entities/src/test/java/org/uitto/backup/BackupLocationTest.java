@@ -99,7 +99,7 @@ class BackupLocationTest {
     @Test
     void refusesATimeOutsideTheRange() throws IOException {
         try (BackupLocation location = copy()) {
-            Instant first = location.points().get(0).time();
+            Instant first = location.points().getFirst().time();
 
             assertTrue(
                     refusal(location, Optional.of(first.minusMillis(1))).contains("has restore points from " + first));
@@ -145,14 +145,14 @@ class BackupLocationTest {
                     location.download(Optional.of(points.get(1).time())).point());
             assertEquals(points.subList(0, 2), found.restorable());
             assertEquals(1, found.problems().size(), found::toString);
-            assertTrue(found.problems().get(0).startsWith(file + " " + damage), found::toString);
+            assertTrue(found.problems().getFirst().startsWith(file + " " + damage), found::toString);
         }
     }
 
     @Test
     void offersNothingWithoutTheFullBackup() throws IOException {
         try (BackupLocation location = copy()) {
-            Files.delete(folder.resolve(location.points().get(0).name()));
+            Files.delete(folder.resolve(location.points().getFirst().name()));
 
             assertTrue(refusal(location, Optional.empty()).endsWith("is missing. No earlier restore point is intact."));
             assertEquals(List.of(), location.verify().restorable());

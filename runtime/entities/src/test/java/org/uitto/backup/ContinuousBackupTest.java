@@ -308,7 +308,7 @@ class ContinuousBackupTest {
             waitAtMost(TIMEOUT)
                     .ignoreExceptions()
                     .until(() -> join(cluster.operations("b")
-                                    .retireNodes(Set.of(new NodeId("a")), Duration.ofSeconds(3), TIMEOUT, line -> {}))
+                                    .retireNodes(Set.of(new NodeId("a")), Duration.ofSeconds(3), TIMEOUT, _ -> {}))
                             != null);
             cluster.await("b", status -> status.node().equals(Optional.of("b")));
             cluster.nodes.stop("a");
@@ -360,14 +360,14 @@ class ContinuousBackupTest {
             cluster.awaitPoint("a"); // The first backup loads classes, so it may take longer than the expiry allows.
             cluster.add("a", "one", 5);
             Instant point = cluster.awaitPoint("a");
-            Instant expiry = cluster.await("a", status -> true).expiry();
+            Instant expiry = cluster.await("a", _ -> true).expiry();
 
             cluster.await("a", status -> status.lastPoint().orElseThrow().isAfter(expiry));
             cluster.awaitPoint("a");
             cluster.nodes.stop("a");
 
             List<RestorePoint> points = points();
-            assertTrue(points.get(0).time().isAfter(point), points::toString);
+            assertTrue(points.getFirst().time().isAfter(point), points::toString);
         }
         try (BackupLocation location = location()) {
             assertEquals(location.points(), location.verify().restorable());
@@ -381,7 +381,7 @@ class ContinuousBackupTest {
             cluster.start("a", "one");
             cluster.awaitPoint("a");
             cluster.awaitPoint("a");
-            Files.delete(backups().resolve(points().get(0).name()));
+            Files.delete(backups().resolve(points().getFirst().name()));
             for (int i = 0; i < 20; i++) {
                 cluster.add("a", "one", 1);
                 join(cluster.operations("a").takeSnapshot("one", cluster.nodes.contact("a"), TIMEOUT));
@@ -410,7 +410,7 @@ class ContinuousBackupTest {
             cluster.awaitPoint("a");
         }
 
-        GroupBackup last = summaryAt(points().get(3).time()).groups().get(0);
+        GroupBackup last = summaryAt(points().get(3).time()).groups().getFirst();
         assertTrue(last.after().isPresent() && last.entryBytes() > 4_096, last::toString);
         assertEquals(total, restoredValue("one"));
     }
@@ -495,7 +495,7 @@ class ContinuousBackupTest {
                 cluster.awaitPoint("a");
             }
             List<RestorePoint> written = points();
-            long last = written.get(written.size() - 1).sequence();
+            long last = written.getLast().sequence();
             waitAtMost(TIMEOUT).until(() -> points().stream().anyMatch(point -> point.sequence() > last + 2));
             waitAtMost(TIMEOUT)
                     .alias("the rival has written")

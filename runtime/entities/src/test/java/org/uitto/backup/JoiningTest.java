@@ -168,7 +168,7 @@ class JoiningTest {
                         addVoter(cluster, node, TIMEOUT).result());
             }
             assertEquals(106, cluster.add("b", COUNTER, 100));
-            Path marker = markersIn(backups).get(0);
+            Path marker = markersIn(backups).getFirst();
             Stream.of("c", "b", "a").forEach(cluster.nodes::stop);
 
             String refusal = assertThrows(InvalidSettings.class, () -> start(cluster.nodes, "a", "empty", restoring))
@@ -285,7 +285,7 @@ class JoiningTest {
                             .filter(status -> !status.group().configuration().isMember(b))
                             .isPresent());
             if (isRetired) {
-                join(cluster.operations("a").retireNodes(Set.of(b), Duration.ofSeconds(10), TIMEOUT, line -> {}));
+                join(cluster.operations("a").retireNodes(Set.of(b), Duration.ofSeconds(10), TIMEOUT, _ -> {}));
             }
             assertEquals(!isRetired, copyOn(cluster, "b").mayHaveData());
             cluster.awaitPoint("a");

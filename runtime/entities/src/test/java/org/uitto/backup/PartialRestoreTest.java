@@ -62,7 +62,7 @@ class PartialRestoreTest {
         try (LoopbackCluster cluster = new LoopbackCluster(ConfigFactory.empty(), "a", "b", "c")) {
             List<ActorSystem<Void>> majority = List.of(start(cluster, "b", "b"), start(cluster, "c", "c"));
             start(cluster, "a", "a");
-            ActorSystem<Void> b = majority.get(0);
+            ActorSystem<Void> b = majority.getFirst();
             LoopbackCluster.increment(b, "one", 10);
             Path file = folder.resolve("backup");
             Raft.get(b)

@@ -48,7 +48,7 @@ class SharedLocationTest {
 
             BackupStatus status = cluster.await("a", found -> found.problems().size() == 2);
 
-            assertTrue(status.problems().get(0).contains("one place that all nodes share"), status::toString);
+            assertTrue(status.problems().getFirst().contains("one place that all nodes share"), status::toString);
         }
     }
 
@@ -71,7 +71,7 @@ class SharedLocationTest {
             Files.delete(folder.resolve(other));
             BackupStatus status = cluster.await("a", found -> !found.problems().isEmpty());
             assertEquals(1, status.problems().size(), status::toString);
-            assertTrue(status.problems().get(0).startsWith("node " + other), status::toString);
+            assertTrue(status.problems().getFirst().startsWith("node " + other), status::toString);
 
             Files.createSymbolicLink(folder.resolve(other), share);
             awaitHealthy(cluster, "a");
@@ -164,7 +164,7 @@ class SharedLocationTest {
             }
 
             awaitHealthy(cluster, "a");
-            assertEquals(next.toString(), cluster.await("a", status -> true).location());
+            assertEquals(next.toString(), cluster.await("a", _ -> true).location());
         }
     }
 }

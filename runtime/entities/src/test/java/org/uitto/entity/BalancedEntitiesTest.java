@@ -92,7 +92,7 @@ class BalancedEntitiesTest {
         ClusterSharding.get(client())
                 .entityRefFor(Purse.KEY, "owner-" + owner)
                 .<Long>ask(replyTo -> new Purse.Put(1, replyTo), TIMEOUT)
-                .whenComplete((amount, failure) -> {
+                .whenComplete((_, failure) -> {
                     if (failure != null) {
                         failures.add(failure);
                     } else {
@@ -116,7 +116,7 @@ class BalancedEntitiesTest {
                 || !plan.remarks().isEmpty()
                 || !plan.moves().isEmpty()) { // Bounded by the test timeout.
             if (!plan.moves().isEmpty()) {
-                joined(balancing.carryOut(plan.moves().get(0), TIMEOUT));
+                joined(balancing.carryOut(plan.moves().getFirst(), TIMEOUT));
             }
             plan = joined(balancing.plan(goal, TIMEOUT));
         }

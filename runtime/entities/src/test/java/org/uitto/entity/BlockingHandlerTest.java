@@ -50,7 +50,7 @@ import scala.jdk.javaapi.FutureConverters;
 class BlockingHandlerTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final EntityTypeKey<Call> KEY = EntityTypeKey.create(Call.class, "Caller");
-    private static final View<String, String> EMPTY = View.of(KEY, "empty", 1, (id, state) -> List.of());
+    private static final View<String, String> EMPTY = View.of(KEY, "empty", 1, (_, _) -> List.of());
     private static final String SINGLE = "single";
 
     private static @Nullable ActorSystem<Void> system;
@@ -67,17 +67,17 @@ class BlockingHandlerTest {
 
         @Override
         protected CommandHandler<Call, String, String> commandHandler() {
-            return (state, call) -> switch (call.where()) {
+            return (_, call) -> switch (call.where()) {
                 case "handler" -> Effect().reply(call.replyTo(), action.get());
                 case "thenRun" ->
-                    Effect().persist("called").thenRun(after -> call.replyTo().tell(action.get()));
+                    Effect().persist("called").thenRun(_ -> call.replyTo().tell(action.get()));
                 default -> Effect().reply(call.replyTo(), "reached");
             };
         }
 
         @Override
         protected EventHandler<String, String> eventHandler() {
-            return (state, event) -> event;
+            return (_, event) -> event;
         }
     }
 
@@ -90,8 +90,7 @@ class BlockingHandlerTest {
                                 uitto { raft.bootstrap-delay = off, proxy.give-up-after = 60 s }
                                 uitto.kryo.registrations."org.uitto.entity.BlockingHandlerTest$Call" = 1900
                                 """).withFallback(OneNode.settings(folder, LoopbackCluster.nextFreePort())));
-        ClusterSharding.get(system())
-                .init(Entity.of(KEY, context -> new Caller()).withViews(EMPTY));
+        ClusterSharding.get(system()).init(Entity.of(KEY, _ -> new Caller()).withViews(EMPTY));
         Raft.get(system()).start(ReplicatedActor.of(SINGLE, Caller::new));
     }
 
@@ -136,7 +135,7 @@ class BlockingHandlerTest {
 
     private static String awaitWithLatch(CompletionStage<String> stage) {
         CountDownLatch latch = new CountDownLatch(1);
-        CompletionStage<String> outcome = stage.whenComplete((reply, failure) -> latch.countDown());
+        CompletionStage<String> outcome = stage.whenComplete((_, _) -> latch.countDown());
         assertDoesNotThrow(() -> latch.await());
         return await(outcome);
     }
@@ -165,11 +164,11 @@ class BlockingHandlerTest {
                 () -> await(entity("other")
                         .<String>askWithStatus(replyTo -> new Call("", replyTo.unsafeUpcast()), TIMEOUT)),
                 () -> await(completedFuture("")
-                        .thenCompose(done -> ask(entity("other"), "").thenApply(String::strip))),
+                        .thenCompose(_ -> ask(entity("other"), "").thenApply(String::strip))),
                 () -> await(CompletableFuture.allOf(
                                 ask(entity("a"), "").toCompletableFuture(),
                                 ask(entity("b"), "").toCompletableFuture())
-                        .thenApply(ignored -> "done")),
+                        .thenApply(_ -> "done")),
                 () -> awaitWithLatch(ask(entity("other"), "")))) {
             action = waiting;
             assertDetected(await(ask(entity("own"), where)));
@@ -183,7 +182,7 @@ class BlockingHandlerTest {
     void aTransactionIsRefusedAtOnce(String where) {
         action = () -> assertThrows(
                         IllegalStateException.class,
-                        () -> Transactions.of(system()).run(tx -> "ran"))
+                        () -> Transactions.of(system()).run(_ -> "ran"))
                 .toString();
 
         String outcome = await(ask(entity("own"), where));

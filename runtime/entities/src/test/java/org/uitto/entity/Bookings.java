@@ -68,7 +68,7 @@ final class Bookings extends ReplicatedBehavior<Bookings.Command, Bookings.Event
 
     static Rehearsal<EntityCommand<Command>, EntityEvent, EntityTable> host(
             ActorSystem<?> system, Version version, LongSupplier clock) {
-        return Rehearsal.of(new MachineHandlers<>(Entity.of(KEY, context -> new Bookings(version)), system, clock));
+        return Rehearsal.of(new MachineHandlers<>(Entity.of(KEY, _ -> new Bookings(version)), system, clock));
     }
 
     @Override
@@ -96,9 +96,9 @@ final class Bookings extends ReplicatedBehavior<Bookings.Command, Bookings.Event
     protected CommandHandler<Command, Event, Held> commandHandler() {
         return newCommandHandlerBuilder()
                 .forAnyState()
-                .onCommand(Hold.class, (held, hold) -> Effect().persist(new WasHeld(hold.seat(), hold.untilMillis())))
-                .onCommand(Release.class, (held, release) -> Effect().persist(new Released(release.seat())))
-                .onCommand(Clean.class, (held, clean) -> Effect().persist(new Cleaned()))
+                .onCommand(Hold.class, (_, hold) -> Effect().persist(new WasHeld(hold.seat(), hold.untilMillis())))
+                .onCommand(Release.class, (_, release) -> Effect().persist(new Released(release.seat())))
+                .onCommand(Clean.class, (_, _) -> Effect().persist(new Cleaned()))
                 .build();
     }
 

@@ -43,7 +43,7 @@ final class Box extends ReplicatedBehavior<Box.Fill, Box.Fill, Box.Content> impl
 
     @Override
     protected CommandHandler<Fill, Fill, Content> commandHandler() {
-        return (nothing, fill) -> Effect().persist(fill);
+        return (_, fill) -> Effect().persist(fill);
     }
 
     @Override
@@ -53,7 +53,7 @@ final class Box extends ReplicatedBehavior<Box.Fill, Box.Fill, Box.Content> impl
 
     @Override
     protected EventHandler<Content, Fill> eventHandler() {
-        return (nothing, fill) -> {
+        return (_, fill) -> {
             Content content = null;
             for (int i = 0; i < fill.depth(); i++) {
                 content = new Content(fill.isLabelled(), content);

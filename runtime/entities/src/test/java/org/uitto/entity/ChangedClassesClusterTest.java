@@ -69,7 +69,7 @@ class ChangedClassesClusterTest {
 
         @Override
         public CommandHandler<Pay, Payment, Long> commandHandler() {
-            return (sum, pay) -> Effect().persist(pay.payment()).thenReply(pay.replyTo(), after -> after);
+            return (_, pay) -> Effect().persist(pay.payment()).thenReply(pay.replyTo(), after -> after);
         }
 
         @Override

@@ -61,7 +61,7 @@ class ClassNamesClusterTest {
 
         @Override
         protected CommandHandler<Buy, Bought, Items> commandHandler() {
-            return (items, buy) -> Effect().persist(new Bought(buy.item())).thenReply(buy.replyTo(), after -> after);
+            return (_, buy) -> Effect().persist(new Bought(buy.item())).thenReply(buy.replyTo(), after -> after);
         }
 
         @Override
@@ -107,7 +107,7 @@ class ClassNamesClusterTest {
             }
         }
 
-        ClusterSharding.get(cluster.startClient("client")).init(Entity.of(KEY, context -> new Cart()));
+        ClusterSharding.get(cluster.startClient("client")).init(Entity.of(KEY, _ -> new Cart()));
         assertEquals(count + 1, buy("client", "from a process without ids"));
     }
 
@@ -209,7 +209,7 @@ class ClassNamesClusterTest {
                 uitto.journal { directory = "%1$s/journal", segment-size = 1 MiB, reserve = 1 MiB }
                 uitto.snapshot-store.directory = "%1$s/snapshots"
                 """.formatted(folder.resolve(node))))
-                .init(Entity.of(KEY, context -> new Cart()));
+                .init(Entity.of(KEY, _ -> new Cart()));
     }
 
     private int buy(String node, String name) {

@@ -37,7 +37,7 @@ class EntityGroupCountTest {
 
     /** Returns the first group of the type, led by a node that is configured for {@code groups} groups. */
     private static Rehearsal<EntityCommand<Purse.Command>, EntityEvent, EntityTable> first(int groups) {
-        return Rehearsal.of(Purse.entity().host(KIT.system(), new EntityHostParameters(null, groups, part -> {})));
+        return Rehearsal.of(Purse.entity().host(KIT.system(), new EntityHostParameters(null, groups, _ -> {})));
     }
 
     private static EntityCommand<Purse.Command> put(String owner) {
@@ -131,7 +131,7 @@ class EntityGroupCountTest {
         EntityTable divided = two.handle(undecided, getGroups(true)).state();
         EntityTable some = two.handle(divided, put(FIRST)).state();
         SliceRange second = new SliceRange(1, 2);
-        var other = Rehearsal.of(Purse.entity().host(KIT.system(), new EntityHostParameters(second, 2, part -> {})));
+        var other = Rehearsal.of(Purse.entity().host(KIT.system(), new EntityHostParameters(second, 2, _ -> {})));
         EntityTable others = other.handle(other.emptyState(), put(SECOND)).state();
 
         for (EntityTable entities : List.of(undecided, divided, some, other.emptyState(), others)) {

@@ -224,11 +224,11 @@ class EntityHostTest {
             @Override
             protected SignalHandler<Coins> signalHandler() {
                 return newSignalHandlerBuilder()
-                        .onSignal(ReplicaSignal.RecoveryCompleted.class, (state, signal) -> {
+                        .onSignal(ReplicaSignal.RecoveryCompleted.class, (_, signal) -> {
                             received.add(signal);
                             throw new IllegalStateException("It is forgetful");
                         })
-                        .onSignal(ReplicaSignal.LeadershipGained.class, (state, signal) -> received.add(signal))
+                        .onSignal(ReplicaSignal.LeadershipGained.class, (_, signal) -> received.add(signal))
                         .build();
             }
         };
@@ -261,7 +261,7 @@ class EntityHostTest {
 
     /** Returns three entities nested to {@code depth}. The flag changes their bytes, but not their equality. */
     private static Entities nested(ActorTestKit kit, int depth, boolean isLabelled) {
-        var host = Rehearsal.of(Entity.of(Box.KEY, context -> new Box()).hostBehavior(kit.system()));
+        var host = Rehearsal.of(Entity.of(Box.KEY, _ -> new Box()).hostBehavior(kit.system()));
         Entities all = host.emptyState();
         for (int i = 0; i < 3; i++) {
             all = host.handle(all, new ShardingEnvelope<>("box " + i, new Box.Fill(depth, isLabelled)))

@@ -45,7 +45,7 @@ class EntityProtocolVersionTest {
 
         @Override
         protected CommandHandler<Add, Long, Long> commandHandler() {
-            return (sum, add) -> Effect().persist(add.amount()).thenReply(add.replyTo(), after -> after);
+            return (_, add) -> Effect().persist(add.amount()).thenReply(add.replyTo(), after -> after);
         }
 
         @Override
@@ -66,7 +66,7 @@ class EntityProtocolVersionTest {
 
         @Override
         public CommandHandler<Add, Long, Long> commandHandler() {
-            return (sum, add) -> Effect().persist(add.amount()).thenReply(add.replyTo(), after -> after);
+            return (_, add) -> Effect().persist(add.amount()).thenReply(add.replyTo(), after -> after);
         }
 
         @Override
@@ -131,7 +131,7 @@ class EntityProtocolVersionTest {
     @Test
     void anExistingGroupRejectsTheirEventsUntilItIsUpgraded() {
         settings = LoopbackCluster.FIRST_VERSION;
-        restartWith(context -> new PlainSum());
+        restartWith(_ -> new PlainSum());
         assertEquals(5, add(5));
         restartWith(NumberedSum::new);
 

@@ -48,7 +48,7 @@ class EntityReadsOverNetworkTest {
             Purse.KEY,
             "large",
             1,
-            (id, coins) -> IntStream.range(0, ROWS_OF_ENTITY)
+            (_, coins) -> IntStream.range(0, ROWS_OF_ENTITY)
                     .mapToObj(i -> View.row(Key.of(i, "k".repeat(1_000)), coins.amount() + " ".repeat(8_000)))
                     .toList());
 

@@ -234,7 +234,7 @@ class EntityRebuildTest {
                             }
                         })
                         .run()));
-        RebuildReport first = progress.get(progress.size() - 1);
+        RebuildReport first = progress.getLast();
         CompletionStage<EntityGroup> split = EntitySplitting.of(client()).split(Till.KEY, 400, TIMEOUT);
         assertEquals(
                 List.of(200 - first.changedCount(), 0L),
@@ -253,7 +253,7 @@ class EntityRebuildTest {
     @Test
     void refusesAnIncompleteHistoryAndAFailingHandlerByName() {
         start(SHORT_LOG + "uitto.events.keep = log", "a");
-        IntStream.range(0, 10).forEach(i -> pay("old", 10)); // The log keeps its last entries.
+        IntStream.range(0, 10).forEach(_ -> pay("old", 10)); // The log keeps its last entries.
         snapshot("a");
         pay("old", 1);
         pay("new", 1);
@@ -267,7 +267,7 @@ class EntityRebuildTest {
         assertTrue(report.toString().contains("failed=the event handler failed for event 1"), report::toString);
         assertEquals(1, report.unchangedCount());
         assertEquals(201, pay("old", 0));
-        assertEquals("{\"kind\":\"gap\"}", history("old").get(0));
+        assertEquals("{\"kind\":\"gap\"}", history("old").getFirst());
 
         EntityExport export = EntityInspection.exportOf(client(), Till.KEY);
         List<String> states = linesOf(export.states(), 1);
@@ -276,8 +276,9 @@ class EntityRebuildTest {
                 states.stream().anyMatch(line -> line.matches("\\{'id':'failed','error':'.*unlucky.*")),
                 states::toString);
         List<String> events = linesOf(export.events(), 1);
-        assertTrue(events.get(0).startsWith("{'kind':'gap','error':'The events of group " + GROUP), events::toString);
-        assertTrue(events.get(events.size() - 1).contains("{'amount':'13'}"), events::toString);
+        assertTrue(
+                events.getFirst().startsWith("{'kind':'gap','error':'The events of group " + GROUP), events::toString);
+        assertTrue(events.getLast().contains("{'amount':'13'}"), events::toString);
     }
 
     @Tag("thorough")

@@ -139,7 +139,7 @@ class EntitySerializersTest {
                             new ByteArrayInputStream(bytes.toByteArray()),
                             bytes.size(),
                             shapes,
-                            omission -> {}));
+                            _ -> {}));
             return host;
         }
 
@@ -187,7 +187,7 @@ class EntitySerializersTest {
         EntityTable state = new Host(JSON, identity()).play("a:1", "x").state;
         Entity<Playlist.Command, ?> parsing = Entity.of(
                 Playlist.KEY, context -> new Playlist(context.getEntityId().split(":", -1)[1]::concat));
-        Entity<Playlist.Command, ?> broken = Entity.of(Playlist.KEY, context -> {
+        Entity<Playlist.Command, ?> broken = Entity.of(Playlist.KEY, _ -> {
             throw new IllegalStateException("expected");
         });
         List<String> codes = new ArrayList<>();

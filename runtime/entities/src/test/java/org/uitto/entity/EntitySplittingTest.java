@@ -177,9 +177,9 @@ class EntitySplittingTest {
                 stale,
                 Consistency.after(joined(ClusterSharding.get(client).token(Purse.KEY, TIMEOUT))));
         assertAmounts(amount, cluster.system("b"), Consistency.linearizable());
-        assertTrue(
-                joined(purse(client, OWNERS.get(0)).<Long>read(Consistency.after(earlyToken), Purse.Look::new, TIMEOUT))
-                        >= 2);
+        assertTrue(joined(purse(client, OWNERS.getFirst())
+                        .<Long>read(Consistency.after(earlyToken), Purse.Look::new, TIMEOUT))
+                >= 2);
         assertEquals(
                 OWNERS.size(), joined(ClusterSharding.get(cluster.system("c")).count(Purse.KEY, TIMEOUT)));
         assertEquals(OWNERS.stream().sorted().toList(), allIds(client));

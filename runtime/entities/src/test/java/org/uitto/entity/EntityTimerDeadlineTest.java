@@ -47,7 +47,7 @@ class EntityTimerDeadlineTest {
     /** Advances the clock to the next timer, fires it, and returns the outcome. */
     private Rehearsal.Outcome<EntityEvent, EntityTable> fireNext(
             Rehearsal<EntityCommand<Command>, EntityEvent, EntityTable> node, EntityTable state) {
-        EntityTimerDeadline next = state.nextTimers(1).get(0);
+        EntityTimerDeadline next = state.nextTimers(1).getFirst();
         now = Math.max(now, next.atMillis());
         return node.handle(state, new EntityCommand.Ring<>(next.entityId(), next.atMillis()));
     }
@@ -116,7 +116,7 @@ class EntityTimerDeadlineTest {
 
         var failed = fireNext(broken, twoHeld());
         assertEquals(List.of(), entityEvents(failed));
-        assertTrue(failed.state().nextTimers(1).get(0).atMillis() > NOON);
+        assertTrue(failed.state().nextTimers(1).getFirst().atMillis() > NOON);
 
         assertEquals(List.of(new Bookings.Released("A")), entityEvents(fireNext(node(Version.FIRST), failed.state())));
     }
@@ -130,7 +130,7 @@ class EntityTimerDeadlineTest {
         var again = fireNext(node, held);
 
         assertEquals(List.of(), entityEvents(again));
-        assertTrue(again.state().nextTimers(1).get(0).atMillis() > NOON);
+        assertTrue(again.state().nextTimers(1).getFirst().atMillis() > NOON);
     }
 
     @Test
@@ -138,14 +138,14 @@ class EntityTimerDeadlineTest {
         EntityTable held = twoHeld();
         var hourly = node(new Version(false, -5_000, Duration.ofHours(1)));
         EntityTable after = hourly.handle(held, hold("C", NEXT_YEAR)).state();
-        assertEquals(now + 3_600_000, after.nextTimers(1).get(0).atMillis());
+        assertEquals(now + 3_600_000, after.nextTimers(1).getFirst().atMillis());
 
         var often = node(new Version(false, -5_000, Duration.ofMinutes(1)));
         after = often.handle(after, hold("D", NEXT_YEAR)).state();
-        assertEquals(now + 60_000, after.nextTimers(1).get(0).atMillis());
+        assertEquals(now + 60_000, after.nextTimers(1).getFirst().atMillis());
 
         var never = node(new Version(false, -5_000, Duration.ZERO));
         after = never.handle(after, hold("E", NEXT_YEAR)).state();
-        assertEquals(NOON - 5_000, after.nextTimers(1).get(0).atMillis());
+        assertEquals(NOON - 5_000, after.nextTimers(1).getFirst().atMillis());
     }
 }

@@ -259,8 +259,8 @@ class ErasureTest {
         }
         Supplier<CompletableFuture<String>> retire = () -> Raft.get(cluster.system("b"))
                 .operations()
-                .retireNodes(Set.of(new NodeId("a")), Duration.ofSeconds(5), PATIENCE, line -> {})
-                .handle((done, failure) -> failure == null ? "retired" : failure.toString())
+                .retireNodes(Set.of(new NodeId("a")), Duration.ofSeconds(5), PATIENCE, _ -> {})
+                .handle((_, failure) -> failure == null ? "retired" : failure.toString())
                 .toCompletableFuture();
         await().until(
                         () -> joined(operations().nodes().status(PATIENCE))

@@ -235,7 +235,7 @@ class FailedEntityClusterTest {
         assertEquals("one poison two", show(VICTIM));
         assertEquals("one poison two", read("b"), "The leader serves it");
         ReplicaStatus faulty = status("b");
-        assertEquals(VICTIM, faulty.failedEntities().named().get(0).entityId());
+        assertEquals(VICTIM, faulty.failedEntities().named().getFirst().entityId());
         assertEquals(Optional.empty(), faulty.group().trouble());
         assertEquals("", faulty.stateDigest());
 

@@ -259,7 +259,7 @@ class JacksonEntityClusterTest {
 
         Restore.to(cluster.settingsOf("a", disk("restored")), BackupChain.endingWith(file)); // Without the binding.
         ClusterSharding sharding =
-                restart("a", disk("restored") + CBOR + Album.MIGRATIONS, Entity.of(Album.KEY, context -> new Album()));
+                restart("a", disk("restored") + CBOR + Album.MIGRATIONS, Entity.of(Album.KEY, _ -> new Album()));
 
         assertEquals(
                 List.of("in the snapshot", "in the log"),

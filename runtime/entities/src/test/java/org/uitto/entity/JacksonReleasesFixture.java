@@ -87,7 +87,7 @@ abstract class JacksonReleasesFixture {
     }
 
     Class<?> compile(String source) {
-        return compiled.computeIfAbsent(source, any -> {
+        return compiled.computeIfAbsent(source, _ -> {
             try {
                 Path classes = Files.createTempDirectory(folder, "release");
                 Path file = Files.writeString(

@@ -474,7 +474,7 @@ class JacksonReleasesTest extends JacksonReleasesFixture {
         cluster.stop(node);
         Class<?> type = compile(source);
         ActorSystem<Void> system = startNode(node, type);
-        ClusterSharding.get(system).init(Entity.of(KEY, context -> new ReplicatedBehavior<Put, Object, Object>() {
+        ClusterSharding.get(system).init(Entity.of(KEY, _ -> new ReplicatedBehavior<Put, Object, Object>() {
             @Override
             protected Object emptyState() {
                 return parse("{}", type);
@@ -491,7 +491,7 @@ class JacksonReleasesTest extends JacksonReleasesFixture {
 
             @Override
             protected EventHandler<Object, Object> eventHandler() {
-                return (state, event) -> event instanceof String json ? parse(json, type) : event;
+                return (_, event) -> event instanceof String json ? parse(json, type) : event;
             }
         }));
     }

@@ -117,7 +117,7 @@ class LargeMutableStateTest {
         var follower = Rehearsal.of(rooms.hostBehavior(KIT.system()));
         Random random = new Random(1);
         var last = post(leader.emptyState(), List.of(0));
-        Entities replica = follower.apply(follower.emptyState(), last.events().get(0));
+        Entities replica = follower.apply(follower.emptyState(), last.events().getFirst());
         List<Integer> expected = new ArrayList<>(Collections.nCopies(SIZE, 0));
 
         for (int i = 0; i < 200; i++) {

@@ -70,7 +70,7 @@ class LocalCommandsTest {
 
         @Override
         protected CommandHandler<Command, String, String> commandHandler() {
-            return (state, command) -> {
+            return (_, command) -> {
                 if (command instanceof Zoned zoned) {
                     return Effect().reply(zoned.replyTo(), new Seen(zoned.time().toString(), NOON));
                 } else if (command instanceof Mirror mirror) {
@@ -79,7 +79,7 @@ class LocalCommandsTest {
                     return Effect()
                             .reply(
                                     drafted.replyTo(),
-                                    new Seen("" + drafted.drafts().get(0).hidden, NOON));
+                                    new Seen("" + drafted.drafts().getFirst().hidden, NOON));
                 }
                 return Effect().reply(((Unserializable) command).replyTo(), new Seen("handled", NOON));
             };
@@ -87,7 +87,7 @@ class LocalCommandsTest {
 
         @Override
         protected EventHandler<String, String> eventHandler() {
-            return (state, event) -> event;
+            return (_, event) -> event;
         }
     }
 
@@ -99,8 +99,8 @@ class LocalCommandsTest {
                 "a")) {
             ClusterSharding leader = ClusterSharding.get(cluster.startNode("a"));
             ClusterSharding client = ClusterSharding.get(cluster.startClient("client"));
-            leader.init(Entity.of(KEY, context -> new Echo()));
-            client.init(Entity.of(KEY, context -> new Echo()));
+            leader.init(Entity.of(KEY, _ -> new Echo()));
+            client.init(Entity.of(KEY, _ -> new Echo()));
 
             assertEquals(repliesOf(client, "remote"), repliesOf(leader, "local"));
             assertEquals(
@@ -122,7 +122,7 @@ class LocalCommandsTest {
                         "pekko.actor.serialization-bindings.\"" + Json.class.getName() + "\" = jackson-cbor"),
                 "a")) {
             ClusterSharding leader = ClusterSharding.get(cluster.startNode("a"));
-            leader.init(Entity.of(KEY, context -> new Echo()));
+            leader.init(Entity.of(KEY, _ -> new Echo()));
             EntityRef<Command> echo = leader.entityRefFor(KEY, "local");
 
             for (int number : List.of(0, 1, 2, 3, 4, 4, 5, 5)) {

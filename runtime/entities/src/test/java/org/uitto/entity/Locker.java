@@ -103,11 +103,11 @@ class Locker extends EventSourcedBehaviorWithEnforcedReplies<Locker.Command, Loc
         EffectBuilder<Event, Contents> stored = Effect()
                 .persist(put.parcels().stream().map(Stored::new).toList())
                 .thenRun(() -> context.getLog().debug("Stored {}", put.parcels()));
-        return stored.thenReply(put.replyTo(), state -> StatusReply.success(lastSequenceNumber(context)));
+        return stored.thenReply(put.replyTo(), _ -> StatusReply.success(lastSequenceNumber(context)));
     }
 
     private ReplyEffect<Event, Contents> empty(ActorRef<Long> replyTo) {
-        return Effect().persist(new Emptied()).thenReply(replyTo, state -> lastSequenceNumber());
+        return Effect().persist(new Emptied()).thenReply(replyTo, _ -> lastSequenceNumber());
     }
 
     private ReplyEffect<Event, Contents> forward(Contents state, Forward forward) {
@@ -118,7 +118,7 @@ class Locker extends EventSourcedBehaviorWithEnforcedReplies<Locker.Command, Loc
                         forward.target(),
                         TIMEOUT,
                         replyTo -> new Put(state.parcels, replyTo),
-                        (number, failure) -> new Forwarded(forward.replyTo())))
+                        (_, _) -> new Forwarded(forward.replyTo())))
                 .thenNoReply();
     }
 
@@ -138,9 +138,9 @@ class Locker extends EventSourcedBehaviorWithEnforcedReplies<Locker.Command, Loc
     @Override
     public SignalHandler<Contents> signalHandler() {
         return newSignalHandlerBuilder()
-                .onSignal(RecoveryCompleted.instance(), state -> isRecovered = true)
-                .onSignal(SnapshotFailed.class, (state, failed) -> isRecovered = false)
-                .onSignal(PostStop.instance(), state -> isRecovered = false)
+                .onSignal(RecoveryCompleted.instance(), _ -> isRecovered = true)
+                .onSignal(SnapshotFailed.class, (_, _) -> isRecovered = false)
+                .onSignal(PostStop.instance(), _ -> isRecovered = false)
                 .build();
     }
 

@@ -100,7 +100,7 @@ class LossySerializerTest {
 
         @Override
         protected CommandHandler<Object, Object, Integer> commandHandler() {
-            return (sum, event) -> Effect().persist(event);
+            return (_, event) -> Effect().persist(event);
         }
 
         @Override
@@ -108,7 +108,7 @@ class LossySerializerTest {
             return (sum, event) -> sum
                     + (event instanceof Bound bound
                             ? bound.amount()
-                            : ((Parts) event).parts().get(0).amount());
+                            : ((Parts) event).parts().getFirst().amount());
         }
     }
 
@@ -123,8 +123,7 @@ class LossySerializerTest {
             for (Object event : List.of(new Bound(8), new Parts(List.of(new Part(8))))) {
                 assertEquals(400, replicate(new Sum(), event));
                 replicate(
-                        Entity.of(KEY, context -> new Sum()).hostBehavior(KIT.system()),
-                        new ShardingEnvelope<>("id", event));
+                        Entity.of(KEY, _ -> new Sum()).hostBehavior(KIT.system()), new ShardingEnvelope<>("id", event));
 
                 String warning = event.getClass().getName() + " is changed by its serializer";
                 assertEquals(
@@ -156,7 +155,7 @@ class LossySerializerTest {
 
         @Override
         public org.uitto.replicated.state.CommandHandler<Object, Rounded> commandHandler() {
-            return (state, next) -> Effect().persist((Rounded) next);
+            return (_, next) -> Effect().persist((Rounded) next);
         }
     }
 
@@ -164,9 +163,7 @@ class LossySerializerTest {
     void acceptsADurableStateAsItIsStored() throws Exception {
         Rounded state = new Rounded(new Part(1));
         replicate(new Latest(), state);
-        replicate(
-                Entity.of(KEY, context -> new Latest()).hostBehavior(KIT.system()),
-                new ShardingEnvelope<>("id", state));
+        replicate(Entity.of(KEY, _ -> new Latest()).hostBehavior(KIT.system()), new ShardingEnvelope<>("id", state));
     }
 
     /** Runs a command 100 times, compares the leader's state with a follower's, and returns it. */

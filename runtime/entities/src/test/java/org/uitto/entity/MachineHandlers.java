@@ -29,7 +29,7 @@ final class MachineHandlers<Command> extends DecidingBehavior<EntityCommand<Comm
 
     @Override
     public StateMachineDefinition<EntityCommand<Command>, EntityEvent, EntityTable> definition() {
-        return StateMachineDefinition.of(host).withFactory(context -> machine);
+        return StateMachineDefinition.of(host).withFactory(_ -> machine);
     }
 
     @Override

@@ -56,7 +56,7 @@ class MemoryLimitTest {
             LISTS,
             "sizes",
             1,
-            (id, lines) ->
+            (_, lines) ->
                     Collections.nCopies(lines.count() == 3 ? 50 : 1, View.row(Key.of(lines.count()), lines.count())));
 
     /** More lines than the comparison of two states visits, so that their serialized sizes decide. */
@@ -109,7 +109,7 @@ class MemoryLimitTest {
 
         @Override
         protected EventHandler<Lines, Event> eventHandler() {
-            return (state, event) -> Lines.of(event.count());
+            return (_, event) -> Lines.of(event.count());
         }
     }
 
@@ -246,7 +246,7 @@ class MemoryLimitTest {
         Raft.get(system).start(ReplicatedActor.of("single", EventSourcedLines::new));
         Raft.get(system).start(ReplicatedActor.of("durable", () -> new DurableLines("single")));
         ClusterSharding.get(system)
-                .init(Entity.of(LISTS, context -> new EventSourcedLines()).withViews(SIZES));
+                .init(Entity.of(LISTS, _ -> new EventSourcedLines()).withViews(SIZES));
         ClusterSharding.get(system).init(Entity.of(DURABLE, context -> new DurableLines(context.getEntityId())));
     }
 

@@ -36,7 +36,7 @@ class MutableEntityStateTest {
 
         @Override
         protected CommandHandler<Deposit, Deposited, Account> commandHandler() {
-            return (account, deposit) -> Effect()
+            return (_, deposit) -> Effect()
                     .persist(new Deposited(deposit.amount()))
                     .thenReply(deposit.replyTo(), after -> after.balance);
         }
@@ -60,8 +60,7 @@ class MutableEntityStateTest {
                         }
                         """).withFallback(ConfigFactory.load()));
         try {
-            var host = Rehearsal.of(
-                    Entity.of(Accounts.KEY, context -> new Accounts()).hostBehavior(kit.system()));
+            var host = Rehearsal.of(Entity.of(Accounts.KEY, _ -> new Accounts()).hostBehavior(kit.system()));
             Entities entities = host.emptyState();
             for (long balance = 100; balance <= 500; balance += 100) {
                 var outcome =

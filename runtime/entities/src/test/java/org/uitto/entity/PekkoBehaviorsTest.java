@@ -299,7 +299,7 @@ class PekkoBehaviorsTest {
         EntityRef<Dial> left = new EntityRef<>(KIT.system(), DIALS, "left");
         for (Object value : List.of(new Route(left), new Link(List.of(left)))) {
             var host = Rehearsal.of(Entity.of(
-                            DIALS, entity -> new DurableStateBehavior<Dial, Object>(PersistenceId.ofUniqueId("route")) {
+                            DIALS, _ -> new DurableStateBehavior<Dial, Object>(PersistenceId.ofUniqueId("route")) {
                                 @Override
                                 public Object emptyState() {
                                     return "";
@@ -307,7 +307,7 @@ class PekkoBehaviorsTest {
 
                                 @Override
                                 public CommandHandler<Dial, Object> commandHandler() {
-                                    return (state, dial) ->
+                                    return (_, dial) ->
                                             Effect().persist(value).thenReply(dial.replyTo(), Object::toString);
                                 }
                             })
@@ -360,19 +360,16 @@ class PekkoBehaviorsTest {
 
     @Test
     void refusesWhatCannotBeAnEntity() {
+        assertNotHosted("must be an EventSourcedBehavior", _ -> Behaviors.receiveMessage(_ -> Behaviors.same()));
         assertNotHosted(
-                "must be an EventSourcedBehavior", entity -> Behaviors.receiveMessage(dial -> Behaviors.same()));
-        assertNotHosted(
-                "interceptor",
-                entity -> Behaviors.monitor(Dial.class, KIT.system().ignoreRef(), new PlainDial()));
+                "interceptor", _ -> Behaviors.monitor(Dial.class, KIT.system().ignoreRef(), new PlainDial()));
 
         assertRefused("not running as an entity", () -> new PlainDial().lastSequenceNumber());
     }
 
     @Test
     void warnsOnceOfIgnoredFeaturesWithTheirAlternatives() {
-        var dials = Entity.of(
-                        DIALS, entity -> Behaviors.supervise(new PlainDial()).onFailure(SupervisorStrategy.restart()))
+        var dials = Entity.of(DIALS, _ -> Behaviors.supervise(new PlainDial()).onFailure(SupervisorStrategy.restart()))
                 .withRole("backend");
 
         LoggingTestKit.warn(

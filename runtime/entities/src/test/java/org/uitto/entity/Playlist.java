@@ -80,7 +80,7 @@ final class Playlist extends ReplicatedBehavior<Playlist.Command, Playlist.Event
     }
 
     static Entity<Command, ?> entity(UnaryOperator<String> bug) {
-        return Entity.of(KEY, context -> new Playlist(bug));
+        return Entity.of(KEY, _ -> new Playlist(bug));
     }
 
     static String bindingTo(String serializer) {

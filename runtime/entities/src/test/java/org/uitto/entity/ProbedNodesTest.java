@@ -107,7 +107,7 @@ class ProbedNodesTest {
             measure(nodes, NODE_COUNT / 3);
 
             nodes.forEach(node -> ClusterSharding.get(node)
-                    .init(Entity.of(KEY, context -> new Counter()).withGroups(ADDED_GROUPS)));
+                    .init(Entity.of(KEY, _ -> new Counter()).withGroups(ADDED_GROUPS)));
             Map<String, Integer> sent = measure(nodes, NODE_COUNT / 3 + ADDED_GROUPS);
 
             int requests = sent.getOrDefault("GetReplicaStatus", 0)

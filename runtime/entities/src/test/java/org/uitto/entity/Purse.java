@@ -77,7 +77,7 @@ public class Purse extends ReplicatedBehavior<Purse.Command, Purse.Event, Purse.
                 .forAnyState()
                 .onCommand(
                         Put.class,
-                        (state, put) -> Effect()
+                        (_, put) -> Effect()
                                 .persist(new Changed(put.amount()))
                                 .thenRun(after -> SEEN.add(after))
                                 .thenReply(put.replyTo(), Coins::amount))
@@ -90,15 +90,14 @@ public class Purse extends ReplicatedBehavior<Purse.Command, Purse.Event, Purse.
                                         .thenReply(take.replyTo(), after -> StatusReply.success(after.amount())))
                 .onCommand(Look.class, (state, look) -> Effect().reply(look.replyTo(), state.amount()))
                 .onCommand(
-                        Burn.class,
-                        (state, burn) -> Effect().persist(new Burnt()).thenReply(burn.replyTo(), Coins::amount))
-                .onCommand(Rest.class, (state, rest) -> Effect().stop())
+                        Burn.class, (_, burn) -> Effect().persist(new Burnt()).thenReply(burn.replyTo(), Coins::amount))
+                .onCommand(Rest.class, (_, _) -> Effect().stop())
                 .onCommand(
                         Change.class,
-                        (state, change) -> Effect()
+                        (_, change) -> Effect()
                                 .persist(List.of(new Burnt(), new Changed(change.amount())))
                                 .thenReply(change.replyTo(), Coins::amount))
-                .onCommand(Lose.class, (state, lose) -> Effect().persist(new Lost()))
+                .onCommand(Lose.class, (_, _) -> Effect().persist(new Lost()))
                 .build();
     }
 
@@ -112,8 +111,8 @@ public class Purse extends ReplicatedBehavior<Purse.Command, Purse.Event, Purse.
                     }
                     return new Coins(owner, state.amount() + changed.by(), false);
                 })
-                .onEvent(Burnt.class, (state, burnt) -> new Coins(owner, state.amount(), true))
-                .onEvent(Lost.class, (state, lost) -> null)
+                .onEvent(Burnt.class, (state, _) -> new Coins(owner, state.amount(), true))
+                .onEvent(Lost.class, (_, _) -> null)
                 .build();
     }
 

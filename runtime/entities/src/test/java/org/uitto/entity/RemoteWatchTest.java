@@ -53,7 +53,7 @@ class RemoteWatchTest {
 
         @Override
         protected CommandHandler<Request, Integer, Integer> commandHandler() {
-            return (state, request) -> {
+            return (_, request) -> {
                 ActorRef<Object> actor = ActorRefResolver.get(node).resolveActorRef(request.path());
                 if (request.action().equals("watch")) {
                     context.watchWith(actor, new Request("ended", request.path(), ended.ref()));
@@ -87,7 +87,7 @@ class RemoteWatchTest {
         other = ActorSystem.create(
                 Behaviors.empty(), "other", OneNode.patientSettings(folder, LoopbackCluster.nextFreePort()));
         ended = TestProbe.create(node);
-        ClusterSharding.get(node).init(Entity.of(KEY, entity -> Behaviors.<Request>setup(Room::new)));
+        ClusterSharding.get(node).init(Entity.of(KEY, _ -> Behaviors.<Request>setup(Room::new)));
     }
 
     @AfterEach

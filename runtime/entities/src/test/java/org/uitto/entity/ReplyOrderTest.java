@@ -44,7 +44,7 @@ class ReplyOrderTest {
 
         @Override
         protected CommandHandler<Send, Sent, Sent> commandHandler() {
-            return (state, send) -> {
+            return (_, send) -> {
                 var effect = send.persists()
                         ? Effect().persist(new Sent())
                         : Effect().none();
@@ -53,7 +53,7 @@ class ReplyOrderTest {
                     switch (send.steps().charAt(i)) {
                         case 'h' -> send.replyTo().tell(number);
                         case 's' -> effect = effect.thenRun(() -> send.replyTo().tell(number));
-                        default -> effect = effect.thenReply(send.replyTo(), after -> number);
+                        default -> effect = effect.thenReply(send.replyTo(), _ -> number);
                     }
                 }
                 return effect;
@@ -62,7 +62,7 @@ class ReplyOrderTest {
 
         @Override
         protected EventHandler<Sent, Sent> eventHandler() {
-            return (state, sent) -> sent;
+            return (_, sent) -> sent;
         }
     }
 
@@ -81,7 +81,7 @@ class ReplyOrderTest {
                 """, List.of("a"));
         cluster.start("a");
         cluster.nodes.startClient("other");
-        ClusterSharding.get(cluster.nodes.system("a")).init(Entity.of(KEY, context -> new Sender()));
+        ClusterSharding.get(cluster.nodes.system("a")).init(Entity.of(KEY, _ -> new Sender()));
     }
 
     @AfterAll

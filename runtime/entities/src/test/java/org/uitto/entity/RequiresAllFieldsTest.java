@@ -84,7 +84,7 @@ class RequiresAllFieldsTest {
 
         @Override
         protected CommandHandler<Command, Account, Account> commandHandler() {
-            return (state, command) -> {
+            return (_, command) -> {
                 var effect = Effect().none();
                 if (command instanceof Put put) {
                     if (stashes) {
@@ -106,7 +106,7 @@ class RequiresAllFieldsTest {
 
         @Override
         protected EventHandler<Account, Account> eventHandler() {
-            return (state, event) -> event;
+            return (_, event) -> event;
         }
     }
 
@@ -207,7 +207,7 @@ class RequiresAllFieldsTest {
                 uitto.log.snapshot-store = "uitto.snapshot-store"
                 uitto.snapshot-store.directory = "%s"
                 """.formatted(folder.resolve("journal"), folder.resolve("snapshots")));
-        ClusterSharding.get(node()).init(Entity.of(KEY, context -> new Behavior(empty)));
+        ClusterSharding.get(node()).init(Entity.of(KEY, _ -> new Behavior(empty)));
         if (hasSingleActor) {
             Raft.get(node()).start(ReplicatedActor.of(SINGLE, () -> new Behavior(empty)));
         }

@@ -69,7 +69,7 @@ class SharedLogTest {
     private static final Unique<Member> EMAIL =
             Unique.of(MEMBER, "email", 1, member -> Optional.of(Key.of(member.email())));
     private static final View<Member, Done> BY_CITY =
-            View.of(MEMBER, "by-city", 1, (id, member) -> List.of(View.row(Key.of(member.city()))));
+            View.of(MEMBER, "by-city", 1, (_, member) -> List.of(View.row(Key.of(member.city()))));
 
     record Member(String email, String city) implements KryoSerializable {}
 

@@ -206,14 +206,14 @@ class SplitStreamsTest {
         start("a", "a");
         putRound();
         EventOffset withoutHistory = new EventOffset(
-                current("a", 896, EventOffset.NONE).get(0).offset().index(), 0);
+                current("a", 896, EventOffset.NONE).getFirst().offset().index(), 0);
         joined(EntitySplitting.of(cluster.system("a")).split(Purse.KEY, 512, TIMEOUT));
         putRound();
-        EventOffset stored = current("a", 896, withoutHistory).get(0).offset();
+        EventOffset stored = current("a", 896, withoutHistory).getFirst().offset();
 
         for (int i = 0; i < 300; i++) {
             joined(ClusterSharding.get(cluster.system("a"))
-                    .entityRefFor(Purse.KEY, OWNERS.get(0))
+                    .entityRefFor(Purse.KEY, OWNERS.getFirst())
                     .<Long>ask(replyTo -> new Purse.Put(1, replyTo), TIMEOUT));
         }
         joined(operations().takeSnapshot(Purse.KEY.group(), cluster.contact("a"), TIMEOUT));
@@ -252,7 +252,7 @@ class SplitStreamsTest {
                 HistoryDivergedException.class,
                 assertThrows(
                                 ExecutionException.class,
-                                () -> current("a", 512, all.get(all.size() - 1).offset()))
+                                () -> current("a", 512, all.getLast().offset()))
                         .getCause());
         round = 1;
         splitWhileWriting(768);

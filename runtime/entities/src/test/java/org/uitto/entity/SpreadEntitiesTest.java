@@ -239,7 +239,7 @@ class SpreadEntitiesTest {
                 all.size() - 41,
                 current(system, 0, 1023, EventOffset.parse(some.toString())).size());
         EventOffset ofOneGroup =
-                current(system, 0, 340, EventOffset.NONE).get(0).offset();
+                current(system, 0, 340, EventOffset.NONE).getFirst().offset();
         assertEquals(List.of(), ofOneGroup.groups());
         ExecutionException refusal = assertThrows(ExecutionException.class, () -> current(system, 0, 1023, ofOneGroup));
         assertInstanceOf(IllegalArgumentException.class, refusal.getCause());

@@ -67,7 +67,7 @@ class SpreadOnOneNodeTest {
             for (int i = 0; i < 2; i++) {
                 Throwable failure = anna.<Long>read(
                                 Consistency.linearizable(), replyTo -> new Purse.Put(1, replyTo), TIMEOUT)
-                        .handle((reply, reason) -> reason)
+                        .handle((_, reason) -> reason)
                         .toCompletableFuture()
                         .join();
 

@@ -95,7 +95,7 @@ class StoredVersionsClusterTest {
                             .persist(forward.job())
                             .thenSend(KEY, "hall", forward.job())
                             .thenSend(Job.class, "absent", forward.job())
-                            .thenReply(forward.replyTo(), after -> forward.job());
+                            .thenReply(forward.replyTo(), _ -> forward.job());
                 } else if (command instanceof Show show) {
                     return Effect().reply(show.replyTo(), state);
                 }

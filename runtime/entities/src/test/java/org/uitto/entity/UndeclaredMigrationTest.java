@@ -59,13 +59,13 @@ class UndeclaredMigrationTest {
         @Override
         protected CommandHandler<Deposit, Wallet, Wallet> commandHandler() {
             return (state, deposit) -> deposit.euros() == 0
-                    ? Effect().reply(deposit.replyTo(), state.amounts().get(0))
+                    ? Effect().reply(deposit.replyTo(), state.amounts().getFirst())
                     : Effect().persist(Wallet.of(deposit.euros())).thenReply(deposit.replyTo(), Wallet::euros);
         }
 
         @Override
         protected EventHandler<Wallet, Wallet> eventHandler() {
-            return (state, event) -> event;
+            return (_, event) -> event;
         }
     }
 
@@ -108,7 +108,7 @@ class UndeclaredMigrationTest {
                 uitto.snapshot-store.directory = "%s"
                 """.formatted(folder.resolve("journal"), folder.resolve("snapshots"));
         ClusterSharding.get(cluster.startNode("a", settings + (usesJackson ? binding : "")))
-                .init(Entity.of(KEY, context -> new WalletBehavior()));
+                .init(Entity.of(KEY, _ -> new WalletBehavior()));
         deposit(0);
     }
 

@@ -83,7 +83,7 @@ class EntityEventStreamTest {
         CompletionStage<Done> read = stream(groups, 0, 1023)
                 .after(EventOffset.parse("5:5/7/9"), false)
                 .runForeach(
-                        event -> {
+                        _ -> {
                             if (seen.incrementAndGet() == 2) { // One event from each of the other groups.
                                 second.completeExceptionally(gone);
                             }
@@ -230,7 +230,7 @@ class EntityEventStreamTest {
         };
         groups.persist(HIGH, 1);
         groups.split(512, Phase.CUTTING);
-        EventOffset end = all(stream(groups, 0, 1023).endOffset()).get(0);
+        EventOffset end = all(stream(groups, 0, 1023).endOffset()).getFirst();
         groups.persist(HIGH, 1);
 
         assertEquals("3", end.toString());

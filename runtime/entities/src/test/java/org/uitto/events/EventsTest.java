@@ -173,7 +173,7 @@ class EventsTest {
 
         List<EventEnvelope<Incremented>> later = current("c", EventOffset.parse(end.toString()));
         assertEquals(List.of(6L), values(later));
-        assertEquals(later.get(0).offset().history(), end.history());
+        assertEquals(later.getFirst().offset().history(), end.history());
     }
 
     @Test
@@ -199,7 +199,7 @@ class EventsTest {
                 "begins after " + gone.oldest(),
                 joined(Events.of(cluster.system("b"))
                         .currentEvents(Incremented.class, NAME, EventOffset.NONE)
-                        .map(envelope -> "")
+                        .map(_ -> "")
                         .recover(EventsGoneException.class, () -> "begins after " + gone.oldest())
                         .runWith(Sink.head(), cluster.system("b"))));
         assertEquals(10, current("b", last).size());

@@ -49,12 +49,12 @@ class StubGroups implements EntityGroups {
     }
 
     private List<EventEnvelope<EntityEvent>> logOf(int number) {
-        return logs.computeIfAbsent(number, added -> new ArrayList<>());
+        return logs.computeIfAbsent(number, _ -> new ArrayList<>());
     }
 
     private long lastIndexOf(int number) {
         List<EventEnvelope<EntityEvent>> log = logOf(number);
-        return log.isEmpty() ? 1 : log.get(log.size() - 1).offset().index();
+        return log.isEmpty() ? 1 : log.getLast().offset().index();
     }
 
     /** Appends one entry with the next events of an entity, which are numbered from 1. */
@@ -94,7 +94,7 @@ class StubGroups implements EntityGroups {
     }
 
     void finishLastSplit() {
-        Split last = splits.get(splits.size() - 1);
+        Split last = splits.getLast();
         splits.set(
                 splits.size() - 1,
                 new Split(
@@ -130,7 +130,7 @@ class StubGroups implements EntityGroups {
                 ? current
                 : current.concat(Source.never()).watchTermination((unused, done) -> {
                     open.add(number);
-                    done.whenComplete((result, failure) -> open.remove(number));
+                    done.whenComplete((_, _) -> open.remove(number));
                     return unused;
                 });
     }

@@ -33,7 +33,7 @@ final class Meter extends EventSourcedBehavior<Meter.Submit, Meter.Reading, Long
 
     @Override
     public CommandHandler<Submit, Reading, Long> commandHandler() {
-        return (sum, submit) -> Effect()
+        return (_, submit) -> Effect()
                 .persist(submit.values().stream().map(Reading::new).toList())
                 .thenReply(submit.replyTo(), after -> after);
     }

@@ -140,7 +140,7 @@ class PortedEntityApiTest {
 
         @Override
         public EventHandler<Long, Event> eventHandler() {
-            return (number, event) -> number;
+            return (number, _) -> number;
         }
     }
 
@@ -164,7 +164,7 @@ class PortedEntityApiTest {
 
     @Test
     void refusesAPlainBehaviorAtOnce() {
-        assertFails("An entity must be", () -> sharding.init(Entity.of(key("Plain"), context -> Behaviors.ignore())));
+        assertFails("An entity must be", () -> sharding.init(Entity.of(key("Plain"), _ -> Behaviors.ignore())));
     }
 
     @Test

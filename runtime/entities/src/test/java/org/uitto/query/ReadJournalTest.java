@@ -275,8 +275,8 @@ class ReadJournalTest {
         return new org.uitto.scaladsl.EventSourcedBehavior<>(
                 PersistenceId.ofUniqueId(persistenceId),
                 0L,
-                (sum, submit) -> org.uitto.scaladsl.Effect.<Reading, Long>persist(
-                                new Reading(submit.values().get(0)))
+                (_, submit) -> org.uitto.scaladsl.Effect.<Reading, Long>persist(
+                                new Reading(submit.values().getFirst()))
                         .thenReply(submit.replyTo())
                         .<Reading, Long>apply(after -> after),
                 (sum, reading) -> sum + reading.value());
@@ -307,7 +307,7 @@ class ReadJournalTest {
         var operations = Raft.get(system).operations();
         for (int value = 0; value < 10; value += 2) {
             submit(WATER, "w", value);
-            get(operations.takeSnapshot(WATER.group(), operations.contacts().get(0), TIMEOUT));
+            get(operations.takeSnapshot(WATER.group(), operations.contacts().getFirst(), TIMEOUT));
         }
     }
 
@@ -368,7 +368,7 @@ class ReadJournalTest {
         BlockingQueue<Integer> handled = new LinkedBlockingQueue<>();
         AtomicInteger calls = new AtomicInteger();
         JdbcHandler<org.apache.pekko.projection.eventsourced.EventEnvelope<Reading>, Session> handler =
-                JdbcHandler.fromFunction((session, envelope) -> {
+                JdbcHandler.fromFunction((_, envelope) -> {
                     if (calls.incrementAndGet() % 5 == 0) {
                         throw new IllegalStateException("expected");
                     }
@@ -407,7 +407,7 @@ class ReadJournalTest {
                 new LinkedBlockingQueue<>();
         AtomicInteger calls = new AtomicInteger();
         Behavior<ProjectionBehavior.Command> projection =
-                projection("readings-0", sessions, JdbcHandler.fromFunction((session, envelope) -> {
+                projection("readings-0", sessions, JdbcHandler.fromFunction((_, envelope) -> {
                     if (calls.incrementAndGet() % 7 == 0) {
                         throw new IllegalStateException("expected");
                     }
@@ -503,7 +503,7 @@ class ReadJournalTest {
 
         @Override
         protected CommandHandler<Submit, Reading, Long> commandHandler() {
-            return (sum, submit) -> Effect()
+            return (_, submit) -> Effect()
                     .persist(submit.values().stream().map(Reading::new).toList())
                     .thenReply(submit.replyTo(), after -> after);
         }

@@ -127,7 +127,8 @@ class StoredFormQueryTest {
         for (String id : List.of("erased", "deleted", "kept")) {
             write(DIARY, id, "old");
         }
-        Offset ofErased = all(journal.currentEventsByTag("all", START)).get(0).offset();
+        Offset ofErased =
+                all(journal.currentEventsByTag("all", START)).getFirst().offset();
 
         get(sharding.entityRefFor(DIARY, "deleted").delete(TIMEOUT));
         EntityErasure erasure = EntityErasure.of(system);
@@ -157,8 +158,7 @@ class StoredFormQueryTest {
 
         @Override
         public CommandHandler<Write, Written, Text> commandHandler() {
-            return (state, write) ->
-                    Effect().persist(new Written(write.text())).thenReply(write.replyTo(), Text::value);
+            return (_, write) -> Effect().persist(new Written(write.text())).thenReply(write.replyTo(), Text::value);
         }
 
         @Override
@@ -204,7 +204,7 @@ class StoredFormQueryTest {
 
         @Override
         public org.uitto.replicated.state.CommandHandler<Write, Text> commandHandler() {
-            return (state, write) -> Effect().persist(new Text(write.text())).thenReply(write.replyTo(), Text::value);
+            return (_, write) -> Effect().persist(new Text(write.text())).thenReply(write.replyTo(), Text::value);
         }
 
         @Override

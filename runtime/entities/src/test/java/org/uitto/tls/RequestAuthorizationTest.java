@@ -96,7 +96,7 @@ class RequestAuthorizationTest {
         KryoRegistrations recorder = (KryoRegistrations) Proxy.newProxyInstance(
                 KryoRegistrations.class.getClassLoader(),
                 new Class<?>[] {KryoRegistrations.class},
-                (proxy, method, arguments) -> {
+                (_, method, arguments) -> {
                     if (arguments != null) {
                         classes.add((Class<?>) arguments[0]);
                     }

@@ -209,7 +209,7 @@ final class AwkwardValues {
 
         Refused(Full cause) {
             super("refused", cause);
-            firstGuest = cause.guests.get(0);
+            firstGuest = cause.guests.getFirst();
         }
 
         Full full() {
@@ -316,7 +316,7 @@ final class AwkwardValues {
                 mutable(
                         "guava",
                         n -> ImmutableList.of(list(n)),
-                        lists -> lists.get(0).add(9)),
+                        lists -> lists.getFirst().add(9)),
                 mutable(
                         "vavr",
                         n -> io.vavr.collection.HashMap.of("key", list(n)),

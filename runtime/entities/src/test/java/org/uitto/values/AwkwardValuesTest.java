@@ -64,7 +64,7 @@ class AwkwardValuesTest {
     @MethodSource(ROWS)
     void aChangeIsDetectedAndDoesNotReachAReply(Row row) {
         Holder original = row.create(1);
-        DeepCopy reply = DeepCopy.detached(original, DeclaredType.UNKNOWN, any -> true);
+        DeepCopy reply = DeepCopy.detached(original, DeclaredType.UNKNOWN, _ -> true);
         ChangeDetector detector = new ChangeDetector(original, DeclaredType.UNKNOWN);
         assertEquals(Optional.empty(), detector.firstChange());
 

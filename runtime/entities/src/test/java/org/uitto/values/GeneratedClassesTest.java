@@ -143,8 +143,7 @@ final class GeneratedClassesTest {
             ClassLoader loader = loaders.get(index);
             for (GeneratedCase each : cases) {
                 if (each.isEntity()) {
-                    ClusterSharding.get(nodes.get(index))
-                            .init(Entity.of(keyOf(each), context -> program(each, loader)));
+                    ClusterSharding.get(nodes.get(index)).init(Entity.of(keyOf(each), _ -> program(each, loader)));
                 } else {
                     Raft.get(nodes.get(index)).start(ReplicatedActor.of(each.name(), () -> program(each, loader)));
                 }
@@ -195,7 +194,7 @@ final class GeneratedClassesTest {
         for (int index = 0; index < CASES; index++) {
             GeneratedCase each = cases.get(index);
             String reply = replies.get(index).join();
-            List<Integer> numbers = acknowledged.computeIfAbsent(each, unused -> new ArrayList<>());
+            List<Integer> numbers = acknowledged.computeIfAbsent(each, _ -> new ArrayList<>());
             if (each.mayBeRefused() && number >= each.firstItem() && reply.contains("read back")) {
                 refusedCount++;
                 continue;
@@ -203,7 +202,7 @@ final class GeneratedClassesTest {
                 numbers.add(number);
             }
             assertEquals(
-                    program(each, loaders.get(0)).expectedAfter(numbers),
+                    program(each, loaders.getFirst()).expectedAfter(numbers),
                     reply,
                     () -> "Number " + number + " of " + each);
         }
@@ -255,7 +254,7 @@ final class GeneratedClassesTest {
     }
 
     private Operations operations() {
-        return Raft.get(nodes.get(0)).operations();
+        return Raft.get(nodes.getFirst()).operations();
     }
 
     private String contact(int node) {

@@ -94,7 +94,7 @@ class HandlerIsolationTest {
 
                     @Override
                     protected EventHandler<S, String> eventHandler() {
-                        return (state, event) -> {
+                        return (state, _) -> {
                             onEvent.accept(state);
                             return state;
                         };
@@ -108,7 +108,7 @@ class HandlerIsolationTest {
     }
 
     private static <S> S afterThreeEvents(Supplier<S> empty, Consumer<S> onEvent) {
-        HandlerRunner<String, String, S> runner = runner(empty, (state, command) -> {}, onEvent);
+        HandlerRunner<String, String, S> runner = runner(empty, (_, _) -> {}, onEvent);
         S state = runner.emptyState();
         for (int i = 0; i < 3; i++) {
             state = handle(runner, state, "command").state();
@@ -130,11 +130,11 @@ class HandlerIsolationTest {
     private static <T> void assertRejected(Supplier<T> guests, Function<T, Object> viewOf, Consumer<T> change) {
         Supplier<Party<T>> fresh = () -> new Party<>(guests.get(), viewOf);
         Party<T> constant = fresh.get();
-        Party<T> deserialized = new Party<>(guests.get(), unused -> viewOf.apply(guests.get()));
+        Party<T> deserialized = new Party<>(guests.get(), _ -> viewOf.apply(guests.get()));
         for (Party<T> state : List.of(fresh.get(), constant, deserialized)) {
             HandlerRunner<String, String, Party<T>> runner = runner(
                     state.equals(constant) ? () -> constant : fresh,
-                    (party, command) -> {},
+                    (_, _) -> {},
                     party -> change.accept(party.guests));
 
             String message =
@@ -189,7 +189,7 @@ class HandlerIsolationTest {
     void aViewedCollectionIsRecognizedIfItWasReadAsAnotherClass() {
         HandlerRunner<String, String, Party<Set<String>>> runner = runner(
                 () -> new Party<Set<String>>(new TreeSet<>(), Collections::unmodifiableSet),
-                (state, command) -> {},
+                (_, _) -> {},
                 state -> state.guests.add("anna"));
 
         assertThrows(
@@ -276,7 +276,7 @@ class HandlerIsolationTest {
         HandlerRunner<String, String, S> runner = runner(
                 MutableStateCopier.exact(null),
                 empty,
-                (state, command) -> {},
+                (_, _) -> {},
                 state -> Objects.requireNonNull(change.get()).accept(state));
         S owned = runner.own(runner.newLife());
         for (int i = 0; i < 20; i++) {
@@ -314,7 +314,7 @@ class HandlerIsolationTest {
         deserialized.view = Collections.unmodifiableSet(new HashSet<>());
 
         HandlerRunner<String, String, Room> restarted =
-                runner(Room::new, (state, command) -> {}, room -> room.guests.add("anna"));
+                runner(Room::new, (_, _) -> {}, room -> room.guests.add("anna"));
 
         String message = "" + assertThrows(IllegalStateException.class, () -> handle(restarted, deserialized, "join"));
         assertTrue(message.contains("holds a view of") && message.contains("Room.view"), message);
@@ -350,7 +350,7 @@ class HandlerIsolationTest {
         for (MutableStateCopier copier :
                 List.of(MutableStateCopier.sampling(SYSTEM), MutableStateCopier.ofEntities(KryoCodec.get(SYSTEM)))) {
             HandlerRunner<String, String, Visited> runner =
-                    runner(copier, Visited::new, (state, command) -> state.count++, state -> {});
+                    runner(copier, Visited::new, (state, _) -> state.count++, _ -> {});
 
             String message =
                     "" + assertThrows(IllegalStateException.class, () -> handle(runner, new Visited(), "visit"));
@@ -374,7 +374,7 @@ class HandlerIsolationTest {
     @Test
     void aCommandHandlerMayChangeOnlyWhatIsNotStored() {
         HandlerRunner<Consumer<Cached>, String, Cached> runner =
-                runner(() -> new Cached(1), (state, change) -> change.accept(state), state -> {});
+                runner(() -> new Cached(1), (state, change) -> change.accept(state), _ -> {});
         List<Consumer<Cached>> allowed = List.of(
                 state -> state.byField++,
                 state -> state.byGetter++,
@@ -405,7 +405,7 @@ class HandlerIsolationTest {
 
     private static <C> void assertHeld(C command, Function<C, ActorRef<Object>> target) {
         HandlerRunner<C, String, String> runner =
-                runner(() -> "", (state, given) -> target.apply(given).tell("done"), state -> {});
+                runner(() -> "", (_, given) -> target.apply(given).tell("done"), _ -> {});
 
         assertEquals(
                 List.of("done"),
@@ -426,10 +426,11 @@ class HandlerIsolationTest {
 
         assertHeld(new InArray(new ActorRef[] {ref}), command -> command.all[0]);
         assertHeld(new InRawArray(new ActorRef[][] {{ref}}), command -> command.all[0][0]);
-        assertHeld(new InList(List.of(ask)), command -> command.all.get(0).replyTo());
+        assertHeld(new InList(List.of(ask)), command -> command.all.getFirst().replyTo());
         assertHeld(
-                new InList(ImmutableList.of(ask)), command -> command.all.get(0).replyTo());
-        assertHeld(new InAny(List.of(ask)), command -> ((Ask) command.all.get(0)).replyTo);
+                new InList(ImmutableList.of(ask)),
+                command -> command.all.getFirst().replyTo());
+        assertHeld(new InAny(List.of(ask)), command -> ((Ask) command.all.getFirst()).replyTo);
         assertHeld(scala.Option.apply(ask), command -> command.get().replyTo);
         assertHeld(chain, command -> command.last().replyTo);
     }
@@ -463,7 +464,7 @@ class HandlerIsolationTest {
         Notify notify = new Notify(new Recipients(ref), new ByName(), new LinkedBlockingQueue<>(List.of(ref)));
         notify.byName.put("anna", ref);
 
-        assertHeld(notify, command -> command.all.get(0));
+        assertHeld(notify, command -> command.all.getFirst());
         assertHeld(notify, command -> command.all.sender);
         assertHeld(notify, command -> command.byName.values().iterator().next());
         assertHeld(notify, command -> command.queue.element());
@@ -486,7 +487,7 @@ class HandlerIsolationTest {
         assertHeld(Map.entry("key", envelope), command -> command.getValue().ref());
         assertHeld(
                 new InRawList(new ArrayList<>(List.of(envelope)).subList(0, 1)),
-                command -> ((Envelope) command.all.get(0)).ref());
+                command -> ((Envelope) command.all.getFirst()).ref());
         assertHeld(new Marked(envelope), command -> ((Envelope) command.payload).ref());
     }
 
@@ -508,7 +509,7 @@ class HandlerIsolationTest {
                 state -> state.add(2));
         List<Integer> owned = runner.own(new Life<>(new ArrayList<>(List.of(1)), 0));
         Step.Reply reply = (Step.Reply)
-                handle(runner, owned, new Ask(SYSTEM.ignoreRef())).steps().get(0);
+                handle(runner, owned, new Ask(SYSTEM.ignoreRef())).steps().getFirst();
         assertEquals(List.of(1, 2), owned);
         return (E) ((StatusReply<?>) reply.message()).getError();
     }

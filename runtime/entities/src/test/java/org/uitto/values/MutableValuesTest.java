@@ -100,7 +100,7 @@ class MutableValuesTest {
 
         Map<String, Counter> index() {
             if (index == null) {
-                index = new HashMap<>(Map.of("first", all.get(0)));
+                index = new HashMap<>(Map.of("first", all.getFirst()));
             }
             return index;
         }
@@ -163,18 +163,18 @@ class MutableValuesTest {
         kind("text", StringBuilder::new, StringBuilder::append);
         kind("concurrent", ConcurrentHashMap<String, Integer>::new, (map, n) -> map.merge("a", n, Integer::sum));
         kind("priority", PriorityQueue<Integer>::new, PriorityQueue::add);
-        kind("as-list", () -> Arrays.asList(new Counter()), (list, n) -> list.get(0).count += n);
+        kind("as-list", () -> Arrays.asList(new Counter()), (list, n) -> list.getFirst().count += n);
         kind("multimap", ArrayListMultimap::<String, Integer>create, (map, n) -> map.put("a", n));
-        kind("set-multimap", HashMultimap::<String, Integer>create, (map, n) -> map.put("a", map.size()));
+        kind("set-multimap", HashMultimap::<String, Integer>create, (map, _) -> map.put("a", map.size()));
         kind("linked-multimap", LinkedListMultimap::<String, Integer>create, (map, n) -> map.put("a", n));
         kind("multiset", HashMultiset::<String>create, (set, n) -> set.add("a", Math.abs(n)));
-        kind("bimap", HashBiMap::<Integer, Integer>create, (map, n) -> map.put(map.size(), map.size()));
+        kind("bimap", HashBiMap::<Integer, Integer>create, (map, _) -> map.put(map.size(), map.size()));
         kind("table", HashBasedTable::<String, Integer, Integer>create, (table, n) -> table.put("a", table.size(), n));
-        kind("guava-list", () -> ImmutableList.of(new Counter()), (list, n) -> list.get(0).count += n);
+        kind("guava-list", () -> ImmutableList.of(new Counter()), (list, n) -> list.getFirst().count += n);
         kind(
                 "guava-multimap",
                 () -> ImmutableListMultimap.of("a", new Counter()),
-                (map, n) -> map.get("a").get(0).count += n);
+                (map, n) -> map.get("a").getFirst().count += n);
         kind("vavr", () -> io.vavr.collection.HashMap.of("a", new Counter()), (map, n) -> map.head()._2.count += n);
         kind("pcollections", () -> TreePVector.singleton(new Counter()), (list, n) -> list.get(0).count += n);
         kind("scala-buffer", scala.collection.mutable.ListBuffer<Integer>::new, (buffer, n) -> buffer.addOne(n));
@@ -187,7 +187,7 @@ class MutableValuesTest {
         private final Kind<?> kind;
 
         Holding(String name) {
-            this.kind = KINDS.getOrDefault(name, new Kind<>(Counter::new, (counter, n) -> {}));
+            this.kind = KINDS.getOrDefault(name, new Kind<>(Counter::new, (_, _) -> {}));
         }
 
         @Override
@@ -302,7 +302,7 @@ class MutableValuesTest {
 
         @Override
         protected CommandHandler<Object, UnaryOperator<S>, S> commandHandler() {
-            return (state, command) -> Effect().none();
+            return (_, _) -> Effect().none();
         }
 
         @Override

@@ -58,7 +58,7 @@ class StructuralChecksumTest {
         static Tree cyclic(String leaf) {
             Tree root = new Tree("root");
             root.neighbors.add(new Tree(leaf));
-            root.neighbors.get(0).neighbors.add(root);
+            root.neighbors.getFirst().neighbors.add(root);
             return root;
         }
     }
@@ -115,8 +115,7 @@ class StructuralChecksumTest {
 
         @Override
         protected CommandHandler<Add, StringValue, Struct> commandHandler() {
-            return (state, add) ->
-                    Effect().persist(StringValue.of(add.label())).thenReply(add.replyTo(), after -> after);
+            return (_, add) -> Effect().persist(StringValue.of(add.label())).thenReply(add.replyTo(), after -> after);
         }
 
         @Override
@@ -135,9 +134,8 @@ class StructuralChecksumTest {
         try {
             List<String> checksums = new ArrayList<>();
             for (List<String> labels : List.of(List.of("a", "b"), List.of("b", "a"), List.of("a", "c"))) {
-                var host = Rehearsal.of(
-                        Entity.of(EntityTypeKey.create(Labels.Add.class, "Labels"), context -> new Labels())
-                                .hostBehavior(kit.system()));
+                var host = Rehearsal.of(Entity.of(EntityTypeKey.create(Labels.Add.class, "Labels"), _ -> new Labels())
+                        .hostBehavior(kit.system()));
                 var first = host.handle(
                         host.emptyState(),
                         new ShardingEnvelope<>("id", new Labels.Add(labels.get(0), Rehearsal.asker())));

@@ -181,7 +181,7 @@ final class BackupAgent {
         try {
             thread.join(STOP_TIMEOUT.toMillis());
             uploads.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
@@ -210,7 +210,7 @@ final class BackupAgent {
                 point.map(Point::sequence).orElse(0L),
                 pointMillis,
                 Math.max(0, now.toEpochMilli() - pointMillis),
-                settings.expiryOf(writer.fullTime().filter(any -> holdsLease()).orElse(now))
+                settings.expiryOf(writer.fullTime().filter(_ -> holdsLease()).orElse(now))
                         .toEpochMilli(),
                 problem,
                 omitted);
@@ -272,7 +272,7 @@ final class BackupAgent {
                 return pollNanos;
             }
             // Also without an identity, because a single node adopts it only with the next entry.
-            boolean isAcquired = platform.join(lease.get().acquire().exceptionally(timeout -> false));
+            boolean isAcquired = platform.join(lease.get().acquire().exceptionally(_ -> false));
             dueNanos = platform.nanoTime();
             return isAcquired ? 0 : pollNanos;
         }

@@ -32,7 +32,7 @@ public record BackupChain(List<Path> files, List<BackupSummary> summaries) {
 
     /** Also adds each backup to {@code index}. */
     static BackupChain endingWith(Path newest, ChainFiles index) throws IOException {
-        return endingWith(newest, index, file -> {});
+        return endingWith(newest, index, _ -> {});
     }
 
     /** Provides a file of the chain before it is read. */
@@ -46,8 +46,8 @@ public record BackupChain(List<Path> files, List<BackupSummary> summaries) {
         index.prepend(newest, BackupSummary.contentsOf(newest));
         List<BackupSummary> summaries = new ArrayList<>(List.of(index.newest().summary()));
         while (!index.isComplete()) {
-            BackupSummary later = summaries.get(summaries.size() - 1);
-            Path file = files.get(files.size() - 1);
+            BackupSummary later = summaries.getLast();
+            Path file = files.getLast();
             Optional<BackupLabel.Before> before = later.label().before();
             if (before.isEmpty()) {
                 throw new UnusableBackupException(
@@ -79,7 +79,7 @@ public record BackupChain(List<Path> files, List<BackupSummary> summaries) {
     }
 
     BackupSummary last() {
-        return summaries.get(summaries.size() - 1);
+        return summaries.getLast();
     }
 
     /** Returns the groups that the newest backup could not copy. */

@@ -351,9 +351,7 @@ final class BackupJob {
         for (GroupId group : groups.copied()) {
             Optional<String> type = SliceOwners.typeOf(group.value());
             if (type.isPresent()) {
-                byEntityType
-                        .computeIfAbsent(type.get(), added -> new ArrayList<>())
-                        .add(group);
+                byEntityType.computeIfAbsent(type.get(), _ -> new ArrayList<>()).add(group);
             } else {
                 writeIfPossible(writer, group, false, before).ifPresent(reason -> failed.put(group.value(), reason));
             }

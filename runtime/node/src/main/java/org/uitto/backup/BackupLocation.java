@@ -101,14 +101,14 @@ public final class BackupLocation implements Closeable {
             try {
                 BackupChain chain = BackupChain.endingWith(folder.resolve(candidate.name()), new ChainFiles(), file -> {
                     requested.add(String.valueOf(file.getFileName()));
-                    fetch(requested.get(requested.size() - 1), file);
+                    fetch(requested.getLast(), file);
                 });
                 if (damage.isEmpty()) {
                     return new Download(candidate, chain);
                 }
             } catch (UnusableBackupException e) {
                 damage = damage.or(() -> Optional.of(e));
-                long damaged = RestorePoint.parse(requested.get(requested.size() - 1))
+                long damaged = RestorePoint.parse(requested.getLast())
                         .orElse(candidate)
                         .sequence();
                 long limit = Math.min(damaged, candidate.sequence());
@@ -138,12 +138,12 @@ public final class BackupLocation implements Closeable {
 
     private RestorePoint pointAt(List<RestorePoint> points, Optional<Instant> wanted) throws UnusableBackupException {
         if (wanted.isEmpty()) {
-            return points.get(points.size() - 1);
+            return points.getLast();
         }
         Instant time = wanted.get();
         String range = " " + location + " has restore points from "
-                + points.get(0).time() + " to " + points.get(points.size() - 1).time() + ".";
-        if (time.isAfter(points.get(points.size() - 1).time())
+                + points.getFirst().time() + " to " + points.getLast().time() + ".";
+        if (time.isAfter(points.getLast().time())
                 && time.toEpochMilli() > Platform.jvm().currentTimeMillis() + CLOCK_TOLERANCE.toMillis()) {
             throw new UnusableBackupException(time + " is in the future. Check its zone." + range);
         }
@@ -160,11 +160,11 @@ public final class BackupLocation implements Closeable {
                 .filter(next -> next.sequence() > point.sequence())
                 .findFirst()
                 .filter(next -> next.sequence() > point.sequence() + 1 && !time.equals(point.time()))
-                .map(next -> reader.missing(RestorePoint.prefixOf(point.sequence() + 1) + "*"));
+                .map(_ -> reader.missing(RestorePoint.prefixOf(point.sequence() + 1) + "*"));
     }
 
     private static Optional<RestorePoint> last(List<RestorePoint> points, Predicate<RestorePoint> filter) {
-        return points.stream().filter(filter).reduce((earlier, later) -> later);
+        return points.stream().filter(filter).reduce((_, later) -> later);
     }
 
     /** Returns a folder for a download, and removes what an interrupted one has left. */
@@ -200,8 +200,8 @@ public final class BackupLocation implements Closeable {
                 // The predecessor of the oldest point has expired.
                 before.map(BackupLabel.Before::fileName)
                         .filter(name -> !names.contains(name))
-                        .filter(name -> !point.isFull()
-                                || point.sequence() > points.get(0).sequence())
+                        .filter(_ -> !point.isFull()
+                                || point.sequence() > points.getFirst().sequence())
                         .ifPresent(name -> problems.put(
                                 name, String.valueOf(reader.missing(name).getMessage())));
                 Optional<Long> baseId = before.map(base -> goodIds.get(base.fileName()));
@@ -219,8 +219,9 @@ public final class BackupLocation implements Closeable {
                 problems.put(point.name(), message.startsWith(location) ? message : location + "/" + message);
             }
         }
-        RestorePoint oldest = points().get(0);
-        if (oldest.isFull() && oldest.sequence() > points.get(0).sequence()) { // Some points have expired meanwhile.
+        RestorePoint oldest = points().getFirst();
+        if (oldest.isFull()
+                && oldest.sequence() > points.getFirst().sequence()) { // Some points have expired meanwhile.
             problems.headMap(oldest.name()).clear();
             restorable.removeIf(point -> point.sequence() < oldest.sequence());
         }

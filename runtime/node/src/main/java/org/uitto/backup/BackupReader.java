@@ -247,7 +247,7 @@ final class BackupReader {
             case BackupFormat.PARTS ->
                 linesFrom(body, 0).stream()
                         .map(line -> List.of(line.split(" ")))
-                        .forEach(names -> visitor.parts(names.get(0), names.subList(1, names.size())));
+                        .forEach(names -> visitor.parts(names.getFirst(), names.subList(1, names.size())));
             case BackupFormat.END -> {
                 if (ByteBuffer.wrap(body).getInt() != groups) {
                     throw new IllegalArgumentException(

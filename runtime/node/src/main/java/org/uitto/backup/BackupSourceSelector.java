@@ -38,7 +38,7 @@ final class BackupSourceSelector {
                     + ". Stop the nodes of the wrong one; see \"Two groups of one name\" in docs/operate/runbook.md.");
         }
         return replicas.stream()
-                .filter(replica -> mayBeOneHistory(leaders.get(0), replica))
+                .filter(replica -> mayBeOneHistory(leaders.getFirst(), replica))
                 .toList();
     }
 

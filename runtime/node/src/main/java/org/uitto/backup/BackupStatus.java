@@ -66,7 +66,7 @@ public record BackupStatus(
                 .map(newest -> new BackupStatus(
                         newest.location(),
                         holder.map(Report::node),
-                        Optional.of(Instant.ofEpochMilli(newest.pointMillis())).filter(any -> newest.sequence() > 0),
+                        Optional.of(Instant.ofEpochMilli(newest.pointMillis())).filter(_ -> newest.sequence() > 0),
                         Duration.ofMillis(newest.ageMillis()),
                         Duration.ofMillis(newest.intervalMillis()),
                         Instant.ofEpochMilli(holder.orElse(newest).expiryMillis()),
@@ -75,8 +75,8 @@ public record BackupStatus(
                                 (report, line) -> line.startsWith(PROBLEM)
                                         || (!line.startsWith(NOTICE) && !isOutdated(report, newest))),
                         newest.omitted(),
-                        findings(reports, (report, line) -> line.startsWith(PROBLEM)),
-                        findings(reports, (report, line) -> line.startsWith(NOTICE))));
+                        findings(reports, (_, line) -> line.startsWith(PROBLEM)),
+                        findings(reports, (_, line) -> line.startsWith(NOTICE))));
     }
 
     private static boolean isOutdated(Report report, Report newest) {

@@ -150,7 +150,7 @@ public record BackupSummary(
 
         /** Returns the base to record in the next section; empty if a node of the group might not read it. */
         Optional<SectionBase> baseFor(Configuration next) {
-            return base.filter(any -> next.version() >= ProtocolVersion.SIXTH);
+            return base.filter(_ -> next.version() >= ProtocolVersion.SIXTH);
         }
     }
 
@@ -224,7 +224,7 @@ public record BackupSummary(
         public void history(EventPage page) {
 
             if (group != null) {
-                endings.computeIfPresent(group.group(), (id, ending) -> ending.withHistory(page.lastIndex()));
+                endings.computeIfPresent(group.group(), (_, ending) -> ending.withHistory(page.lastIndex()));
             }
         }
 
@@ -269,7 +269,7 @@ public record BackupSummary(
             chunkBytes = 0;
             last = found.after();
             continued = found.after();
-            base = Optional.of(SectionBase.NONE).filter(any -> found.isFull());
+            base = Optional.of(SectionBase.NONE).filter(_ -> found.isFull());
             entryCount = 0;
             entryBytes = 0;
         }
@@ -347,7 +347,7 @@ public record BackupSummary(
                             found.group().value(),
                             found.source().value(),
                             voters,
-                            Optional.of(found.after()).filter(after -> !found.isFull()),
+                            Optional.of(found.after()).filter(_ -> !found.isFull()),
                             end,
                             chunkBytes
                                     + manifest.map(SnapshotManifest::sizeBytes).orElse(0L),
@@ -357,7 +357,7 @@ public record BackupSummary(
 
         @Override
         public void tail(GroupSectionHeader header, List<EntryBatch> batches) {
-            endings.computeIfPresent(header.group(), (id, ending) -> ending.withEntries(batches));
+            endings.computeIfPresent(header.group(), (_, ending) -> ending.withEntries(batches));
             for (EntryBatch batch : batches) {
                 GroupBackup known = groups.get(header.group().value());
                 if (known == null || batch.firstIndex() != known.last().index() + 1) {
@@ -365,7 +365,7 @@ public record BackupSummary(
                 }
                 groups.put(known.name(), known.extendedBy(batch));
                 endings.computeIfPresent(
-                        header.group(), (id, ending) -> ending.extendedTo(batch.last(), header.configuration()));
+                        header.group(), (_, ending) -> ending.extendedTo(batch.last(), header.configuration()));
             }
         }
 

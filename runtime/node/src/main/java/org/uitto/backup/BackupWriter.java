@@ -163,7 +163,7 @@ final class BackupWriter implements Closeable {
         } else {
             record(BackupFormat.OUTLINE, PageOutline.of(page, base::hasEntry).toBytes());
         }
-        endings.computeIfPresent(group.group(), (id, ending) -> ending.withHistory(page.lastIndex()));
+        endings.computeIfPresent(group.group(), (_, ending) -> ending.withHistory(page.lastIndex()));
     }
 
     /** Records that the snapshot that was just written owns files, which must be written before {@link #finish}. */

@@ -90,7 +90,7 @@ public final class Backups {
 
     private CompletionStage<List<BackupStatusMessage.Report>> reports(Collection<String> contacts, Duration timeout) {
         return StageResults.all(contacts.stream()
-                        .map(contact -> cluster.report(contact, timeout).exceptionally(noReply -> Optional.empty()))
+                        .map(contact -> cluster.report(contact, timeout).exceptionally(_ -> Optional.empty()))
                         .toList())
                 .thenApply(replies -> replies.stream().flatMap(Optional::stream).toList());
     }

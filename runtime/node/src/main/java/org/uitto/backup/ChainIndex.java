@@ -40,7 +40,7 @@ final class ChainIndex implements BackupReader.Visitor {
 
     private List<String> missing = List.of();
     private Path file = Path.of("");
-    private RangeReader reader = (offset, length) -> new byte[0];
+    private RangeReader reader = (_, _) -> new byte[0];
     private @Nullable StoredRecord current;
     private @Nullable GroupSectionHeader header;
     private List<StoredRecord> fileChunks = new ArrayList<>();
@@ -79,7 +79,7 @@ final class ChainIndex implements BackupReader.Visitor {
 
     /** Returns the name of the latest backup if that could not copy {@code group}. */
     Optional<String> latestIfLacking(GroupId group) {
-        return Optional.of(file.toString()).filter(any -> missing.contains(group.value()));
+        return Optional.of(file.toString()).filter(_ -> missing.contains(group.value()));
     }
 
     /** Returns the chunks of a file that a snapshot owns. */
@@ -102,7 +102,7 @@ final class ChainIndex implements BackupReader.Visitor {
         header = found;
         earlier = Optional.ofNullable(groups.remove(found.group()));
         if (found.isFull()) {
-            section = Optional.of(new IndexedGroup(found)).filter(any -> wanted.contains(found.group()));
+            section = Optional.of(new IndexedGroup(found)).filter(_ -> wanted.contains(found.group()));
         } else {
             continueAfter(found.after());
         }

@@ -41,15 +41,15 @@ final class ChainVerifier {
 
     /** Reads enough for two passes until the next full backup, but stops after a quarter of the interval. */
     void advance(List<RestorePoint> chain) throws IOException {
-        if (position >= chain.size() || !full.equals(Optional.of(chain.get(0)))) {
-            full = Optional.of(chain.get(0));
+        if (position >= chain.size() || !full.equals(Optional.of(chain.getFirst()))) {
+            full = Optional.of(chain.getFirst());
             position = 0;
             open = Optional.empty();
         }
         long pointsPerChain = Math.max(1, settings.fullInterval().dividedBy(settings.interval()));
         long leftBytes = MIN_BYTES
                 + 2 * chain.stream().mapToLong(RestorePoint::bytes).sum() / pointsPerChain
-                + chain.get(chain.size() - 1).bytes();
+                + chain.getLast().bytes();
         long endNanos = platform.nanoTime() + settings.interval().toNanos() / 4;
         int end = Math.min(chain.size(), position + MAX_OBJECTS);
         try {

@@ -95,7 +95,7 @@ final class ConsistentCut {
         } else if (isRequired || !senders.isEmpty()) {
             try {
                 extend(Map.of());
-            } catch (UnusableBackupException e) {
+            } catch (UnusableBackupException _) {
                 followAtNanos = startNanos + Long.MAX_VALUE / 2; // The cut reports it if it lasts.
                 return;
             }
@@ -221,7 +221,7 @@ final class ConsistentCut {
             long lastIndex = indexes.getOrDefault(group, Long.MAX_VALUE);
             try {
                 extend(group, lastIndex);
-            } catch (UnusableBackupException e) { // Its source may have failed, and an unresponsive node may be back.
+            } catch (UnusableBackupException _) { // Its source may have failed, and an unresponsive node may be back.
                 unresponsive.clear();
                 extend(group, lastIndex);
             }

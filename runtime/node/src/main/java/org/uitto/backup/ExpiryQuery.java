@@ -54,8 +54,8 @@ final class ExpiryQuery {
     /** Implements {@link Backups#awaitExpiry}. */
     CompletionStage<Optional<Instant>> run() {
         return new Retry(PAUSE, timeout.minus(PAUSE))
-                .until(system, this::attempt, expiry -> true)
-                .exceptionallyCompose(failure -> failedFuture(new TimeoutException(
+                .until(system, this::attempt, _ -> true)
+                .exceptionallyCompose(_ -> failedFuture(new TimeoutException(
                         "It is not yet known when the data leaves the backups. That needs a new restore point with "
                                 + groups.stream().sorted().toList() + ", so keep these groups running. " + reason)));
     }
@@ -77,7 +77,7 @@ final class ExpiryQuery {
                 .map(contact -> cluster.report(contact, stepTimeout()))
                 .toList();
         return StageResults.all(asked.stream()
-                        .map(reply -> reply.exceptionally(noReply -> Optional.empty()))
+                        .map(reply -> reply.exceptionally(_ -> Optional.empty()))
                         .toList())
                 .thenCompose(reports -> {
                     Optional<BackupStatus> status = BackupStatus.of(
@@ -95,8 +95,8 @@ final class ExpiryQuery {
                                 });
                     } else if (status.isEmpty() && !hasBackups) { // Backups are off only if all nodes confirm it.
                         return StageResults.all(asked)
-                                .thenApply(all -> Optional.<Instant>empty())
-                                .exceptionallyCompose(noReply -> retry(NO_REPLY));
+                                .thenApply(_ -> Optional.<Instant>empty())
+                                .exceptionallyCompose(_ -> retry(NO_REPLY));
                     }
                     hasBackups = true;
                     List<String> errors = status.map(BackupStatus::errors).orElse(List.of());
@@ -116,7 +116,7 @@ final class ExpiryQuery {
     private CompletionStage<Optional<Instant>> awaitPoint(String holder) {
         CompletableFuture<Optional<Report>> request = requests.computeIfAbsent(
                 holder, contact -> cluster.requestPoint(contact, remaining()).toCompletableFuture());
-        CompletableFuture<Boolean> hasEnded = request.handle((reply, failure) -> true);
+        CompletableFuture<Boolean> hasEnded = request.handle((_, _) -> true);
         Duration wait =
                 remaining().compareTo(HOLDER_CHECK_INTERVAL.multipliedBy(2)) < 0 ? remaining() : HOLDER_CHECK_INTERVAL;
         system.scheduler().scheduleOnce(wait, () -> hasEnded.complete(false), system.executionContext());

@@ -221,7 +221,7 @@ final class GroupSelector {
     private boolean ownsNoSlices(Census census, GroupId group) {
         try {
             return SliceOwners.typeOf(group.value())
-                    .filter(type ->
+                    .filter(_ ->
                             census.leaderOf(SliceOwners.firstGroupOf(group)).isPresent())
                     .map(type -> platform.join(cluster.layoutOf(type)))
                     .filter(layout -> layout.withoutSlices().contains(group.value())

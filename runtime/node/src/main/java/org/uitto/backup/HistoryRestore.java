@@ -74,7 +74,7 @@ final class HistoryRestore {
             if (Platform.of(system).poll(notices, timeout) instanceof HistoryNotice notice) {
                 return notice;
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         throw new IllegalStateException(

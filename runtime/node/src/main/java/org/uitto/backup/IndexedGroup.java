@@ -81,8 +81,8 @@ final class IndexedGroup {
 
     void addEntries(List<EntryBatch> batches, StoredRecord record) {
         if (!batches.isEmpty()) {
-            entries.put(batches.get(0).firstIndex(), record);
-            last = batches.get(batches.size() - 1).last();
+            entries.put(batches.getFirst().firstIndex(), record);
+            last = batches.getLast().last();
         }
     }
 
@@ -172,8 +172,7 @@ final class IndexedGroup {
                 bodies.clear();
                 for (EntryBatch batch : batchesOf(record.getValue())) {
                     batch.payloads()
-                            .forEach((kind, array, offset, length) ->
-                                    bodies.add(ByteBuffer.wrap(array, offset, length)));
+                            .forEach((_, array, offset, length) -> bodies.add(ByteBuffer.wrap(array, offset, length)));
                 }
             }
             if (record == null || index - firstIndex >= bodies.size()) {

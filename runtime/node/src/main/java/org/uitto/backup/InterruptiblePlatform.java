@@ -17,7 +17,7 @@ record InterruptiblePlatform(Platform platform) implements Platform {
             return stage.toCompletableFuture().get();
         } catch (ExecutionException e) {
             throw new CompletionException(e.getCause());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new CancellationException("The node is stopping.");
         }

@@ -92,7 +92,7 @@ record LastCopyWriter(PointReader reader, ActorSystem<?> system) {
     private ChainIndex index(List<RestorePoint> chain, Set<GroupId> groups, Optional<BackupSummary.Contents> previous)
             throws IOException {
         ChainIndex index = new ChainIndex(groups);
-        long sequence = chain.isEmpty() ? 0 : chain.get(0).fullSequence();
+        long sequence = chain.isEmpty() ? 0 : chain.getFirst().fullSequence();
         for (RestorePoint point : withoutBranches(chain)) {
             if (point.sequence() != sequence++
                     || (previous.isPresent()

@@ -134,7 +134,7 @@ final class LocationCheck {
     }
 
     private String notice() {
-        return former.filter(any -> platform.nanoTime() - startNanos < MAX_CHANGE.toNanos())
+        return former.filter(_ -> platform.nanoTime() - startNanos < MAX_CHANGE.toNanos())
                 .flatMap(old -> reports.stream()
                         .filter(report -> report.location().equals(old))
                         .findFirst())
@@ -197,7 +197,7 @@ final class LocationCheck {
                 .filter(report -> report.holdsLease() && report.sequence() > 0)
                 .map(Point::of)
                 .findFirst()
-                .or(() -> awaited.filter(point -> former.isEmpty()))
+                .or(() -> awaited.filter(_ -> former.isEmpty()))
                 .filter(point -> !isChanging && !point.location().equals(settings.location()));
     }
 

@@ -48,7 +48,7 @@ record LogComparison(Source source, Log log, EventHistoryCopier.Replicas history
      */
     boolean hasSameEvents(LogFingerprint chain, long lastIndex, long restoredIndex) throws IOException {
         List<CommandDigest> own = lastEvents(lastIndex);
-        int at = own.isEmpty() ? -1 : chain.events().indexOf(own.get(own.size() - 1));
+        int at = own.isEmpty() ? -1 : chain.events().indexOf(own.getLast());
         return at >= 0 && chain.events().stream().skip(at + 1L).allMatch(later -> later.index() > restoredIndex);
     }
 
@@ -71,7 +71,7 @@ record LogComparison(Source source, Log log, EventHistoryCopier.Replicas history
                 }
                 Optional<CommandDigest> later = CommandDigest.ofLastEntry(batches);
                 found = later.isPresent() ? later : found;
-                next = batches.get(batches.size() - 1).lastIndex() + 1;
+                next = batches.getLast().lastIndex() + 1;
             }
         }
         return found;

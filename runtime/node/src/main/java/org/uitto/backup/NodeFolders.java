@@ -153,7 +153,7 @@ final class NodeFolders {
     private void deleteInterruptedRestore() throws IOException {
         List<Path> all = paths();
         if (!all.isEmpty() && Files.exists(markerFile())) {
-            Path last = all.get(all.size() - 1);
+            Path last = all.getLast();
             if (!Files.exists(last) || isEmpty(last)) {
                 for (Path folder : all) {
                     delete(folder);

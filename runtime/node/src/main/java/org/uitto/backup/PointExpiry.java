@@ -63,7 +63,7 @@ final class PointExpiry {
         }
         // Reading a full backup delays the next upload, so it is done only when few remain.
         long remaining = chains.stream()
-                .filter(chain -> chain.get(0).isFull() && !expired.contains(chain))
+                .filter(chain -> chain.getFirst().isFull() && !expired.contains(chain))
                 .count();
         long keptSequence =
                 expired.isEmpty() || remaining >= MIN_UNVERIFIED_CHAINS ? Long.MAX_VALUE : lastIntactFullBackup(chains);
@@ -120,7 +120,7 @@ final class PointExpiry {
     /** Returns the number of the newest full backup that can be restored; 0 if there is none.  */
     private long lastIntactFullBackup(List<List<RestorePoint>> chains) throws IOException {
         for (int at = chains.size() - 1; at >= 0; at--) {
-            RestorePoint first = chains.get(at).get(0);
+            RestorePoint first = chains.get(at).getFirst();
             if (first.isFull() && isIntact(first)) {
                 return first.sequence();
             }
@@ -132,7 +132,7 @@ final class PointExpiry {
         try {
             reader.contentsOf(point);
             return true;
-        } catch (UnusableBackupException e) {
+        } catch (UnusableBackupException _) {
             return false;
         }
     }

@@ -35,6 +35,6 @@ record PointPlan(
 
     /** Returns the point that this one depends on. */
     Optional<BackupSummary.Contents> base() {
-        return previous.filter(any -> kind != Kind.FULL);
+        return previous.filter(_ -> kind != Kind.FULL);
     }
 }

@@ -65,15 +65,14 @@ record PointReader(String location, ObjectStore store, Runnable onProgress) {
                 .collect(Collectors.groupingBy(RestorePoint::fullSequence, TreeMap::new, Collectors.toList()))
                 .values()
                 .stream()
-                .sorted(Comparator.comparingLong(
-                        chain -> chain.get(chain.size() - 1).sequence()))
+                .sorted(Comparator.comparingLong(chain -> chain.getLast().sequence()))
                 .toList();
     }
 
     byte[] readRange(String name, long offset, int length) throws IOException {
         try {
             return store.read(name, offset, length);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             throw missing(name);
         } finally {
             onProgress.run();

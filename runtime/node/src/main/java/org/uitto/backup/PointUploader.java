@@ -48,7 +48,7 @@ final class PointUploader {
         executor.execute(() -> {
             Optional<Throwable> failure = attempt(() -> {
                 try {
-                    store.create(chain.get(chain.size() - 1).name(), file, progress::advance);
+                    store.create(chain.getLast().name(), file, progress::advance);
                 } finally {
                     Files.deleteIfExists(file);
                 }
@@ -67,7 +67,7 @@ final class PointUploader {
     void startExpiry() {
         try {
             executor.execute(() -> error = deleteExpired(false));
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             // The node is stopping.
         }
     }
@@ -99,7 +99,7 @@ final class PointUploader {
         Optional<Throwable> result;
         try {
             result = timeout.isZero() ? outcome.poll() : platform.poll(outcome, timeout);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new CancellationException("The node is stopping.");
         }

@@ -264,7 +264,7 @@ public final class Restore {
                 Objects.requireNonNull(membersByActor.get(id.value())),
                 (int) Math.min(1 << 30, node.getBytes("uitto.snapshot.part-bytes")),
                 platform);
-        writer.addFormerConfiguration(group.configurations().get(0));
+        writer.addFormerConfiguration(group.configurations().getFirst());
         group.snapshot().ifPresent(writer::snapshot);
         group.readSnapshot(writer::chunk);
         writer.endOfSnapshot();

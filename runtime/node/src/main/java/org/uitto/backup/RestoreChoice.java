@@ -156,6 +156,6 @@ public record RestoreChoice(
                     + " have the same members, but different ones are requested. Name the log alone: --members " + group
                     + "=NODE,...");
         }
-        return named.isEmpty() ? members.getOrDefault(ALL, Set.of()) : named.get(0);
+        return named.isEmpty() ? members.getOrDefault(ALL, Set.of()) : named.getFirst();
     }
 }

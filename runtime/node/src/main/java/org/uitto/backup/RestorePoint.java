@@ -57,7 +57,7 @@ public record RestorePoint(long sequence, long fullSequence, Instant time, Durat
                                     Long.parseLong(parts.group(5))))
                             .filter(point -> point.name().equals(name))
                     : Optional.empty();
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             return Optional.empty();
         }
     }

@@ -218,7 +218,7 @@ final class RestorePointWriter {
             requests.onCopyStarted();
             List<RestorePoint> chain = currentChain(identity);
             PointPlan plan = plan(chain, dueNanos, check);
-            Optional<Head> base = head().filter(any -> plan.kind() != Kind.FULL);
+            Optional<Head> base = head().filter(_ -> plan.kind() != Kind.FULL);
             while (base.isEmpty() && !awaitUpload(QUICK_UPLOAD)) {
                 check.poll(); // The work directory need not hold two full backups.
             }
@@ -256,7 +256,7 @@ final class RestorePointWriter {
     private PointPlan plan(List<RestorePoint> chain, long dueNanos, BackupWriter.TailSource check) {
         Instant due = host.now().plusNanos(Math.max(0, dueNanos - platform.nanoTime()));
         Kind kind = chain.isEmpty() ? Kind.FULL : kindAfter(chain, head().orElseThrow(), due);
-        fullTime = Optional.of(kind == Kind.FULL ? due : chain.get(0).time());
+        fullTime = Optional.of(kind == Kind.FULL ? due : chain.getFirst().time());
         return new PointPlan(
                 head().map(head -> new BackupLabel.Before(
                         head.contents()
@@ -273,7 +273,7 @@ final class RestorePointWriter {
     }
 
     private Kind kindAfter(List<RestorePoint> chain, Head head, Instant due) {
-        RestorePoint full = chain.get(0);
+        RestorePoint full = chain.getFirst();
         long lastingBytes = full.bytes() + bytesAfter(chain, 0) - head.replaceableBytes();
         if (due.isAfter(full.time().plus(settings.fullInterval()))
                 || due.isBefore(full.time())
@@ -367,7 +367,7 @@ final class RestorePointWriter {
                         truncated.add(point);
                     }
                 }));
-        Optional<RestorePoint> last = points.isEmpty() ? Optional.empty() : Optional.of(points.get(points.size() - 1));
+        Optional<RestorePoint> last = points.isEmpty() ? Optional.empty() : Optional.of(points.getLast());
         boolean isKnown = last.equals(head().map(Head::point));
         boolean wasOwner = claim(
                 identity,
@@ -400,7 +400,7 @@ final class RestorePointWriter {
     }
 
     private static boolean hasGap(List<RestorePoint> chain) {
-        return !chain.get(0).isFull()
+        return !chain.getFirst().isFull()
                 || IntStream.range(1, chain.size())
                         .anyMatch(at ->
                                 chain.get(at).sequence() > chain.get(at - 1).sequence() + 1);

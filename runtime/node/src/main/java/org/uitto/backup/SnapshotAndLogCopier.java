@@ -242,7 +242,7 @@ final class SnapshotAndLogCopier {
         List<EntryBatch> batches = BackupLayout.toBatches(found.batches());
         return found.firstIndex() == last.index()
                 && !batches.isEmpty()
-                && batches.get(0).first().equals(last);
+                && batches.getFirst().first().equals(last);
     }
 
     /**
@@ -339,8 +339,7 @@ final class SnapshotAndLogCopier {
         }
         try {
             return erasureIndexes.computeIfAbsent(
-                    source,
-                    absent -> platform.join(cluster.erasureIndex(group, source.contact(), snapshotIndex, timeout)));
+                    source, _ -> platform.join(cluster.erasureIndex(group, source.contact(), snapshotIndex, timeout)));
         } catch (CompletionException noReply) {
             return snapshotIndex;
         }
@@ -435,7 +434,7 @@ final class SnapshotAndLogCopier {
                 return false;
             }
             GroupSectionHeader header = new GroupSectionHeader(group, end.source(), reached, source.configuration());
-            reached = batches.get(batches.size() - 1).last();
+            reached = batches.getLast().last();
             writer.tail(header, found.batches(), reached);
         }
         return true;
@@ -462,7 +461,7 @@ final class SnapshotAndLogCopier {
                 return Optional.empty();
             }
             writer.record(BackupFormat.ENTRIES, found.batches());
-            reached = batches.get(batches.size() - 1).last();
+            reached = batches.getLast().last();
         }
         return Optional.of(reached);
     }

@@ -97,7 +97,7 @@ final class SnapshotFileCopier {
                 owner.contact(),
                 replyTo -> new KeeperMessage.GetPiece(owner.group(), snapshot, offset, replyTo),
                 timeout);
-        return attempts == 1 ? reply : reply.exceptionallyCompose(lost -> request(owner, offset, attempts - 1));
+        return attempts == 1 ? reply : reply.exceptionallyCompose(_ -> request(owner, offset, attempts - 1));
     }
 
     private byte[] await(Owner owner, CompletionStage<KeeperMessage.Piece> reply) throws UnusableBackupException {

@@ -68,8 +68,7 @@ final class BalancePlanBuilder {
         this.unresponsive = unresponsive;
         replies.forEach((address, all) -> all.forEach(status -> {
             if (addresses.putIfAbsent(status.node(), address) == null || address.equals(addresses.get(status.node()))) {
-                replicas.computeIfAbsent(status.group(), added -> new ArrayList<>())
-                        .add(status);
+                replicas.computeIfAbsent(status.group(), _ -> new ArrayList<>()).add(status);
             }
         }));
         replicas.forEach((group, all) -> leader(all).ifPresent(leader -> {
@@ -127,8 +126,7 @@ final class BalancePlanBuilder {
                 current.put(group, placement(group, all));
             }
         });
-        SortedMap<GroupId, GroupPlacement> planned =
-                new Planner(current, staying, group -> goal.replicas(), zones).plan();
+        SortedMap<GroupId, GroupPlacement> planned = new Planner(current, staying, _ -> goal.replicas(), zones).plan();
         List<Move> moves = new ArrayList<>();
         current.forEach((group, placement) -> {
             GroupPlacement after = Objects.requireNonNull(planned.get(group));

@@ -70,7 +70,7 @@ record GoalValidator(BalanceGoal goal, SortedMap<String, List<GroupStatus>> repl
                 return Optional.of("The node at " + address
                         + " runs no replicated actor yet. It must start the same actors as the other nodes.");
             }
-            NodeId found = replicas.get(0).node();
+            NodeId found = replicas.getFirst().node();
             if (!found.equals(node)) {
                 return Optional.of("The node at " + address + " is " + found + ", not " + node
                         + ". Give the address of " + node + ", or name " + found + " if that is meant.");

@@ -62,13 +62,13 @@ record MoveOperation(ActorSystem<?> system, Access access, Move move, Duration t
                             Result.LED_ELSEWHERE,
                             outcome.map(TransferOutcome::reason)
                                     .orElse("The leader did not report the outcome of the leadership transfer."))
-                    : after(RETRY_INTERVAL).thenCompose(now -> transferWithRetry(leader, deadline));
+                    : after(RETRY_INTERVAL).thenCompose(_ -> transferWithRetry(leader, deadline));
         });
     }
 
     private CompletionStage<Optional<TransferOutcome>> transfer(NodeId leader) {
         return access.transferLeadership(move.group(), Optional.of(leader), REPLY_TIMEOUT)
-                .handle((outcome, failure) -> Optional.ofNullable(outcome));
+                .handle((outcome, _) -> Optional.ofNullable(outcome));
     }
 
     private static CompletionStage<MoveOutcome> completed(Result result, String reason) {

@@ -166,7 +166,7 @@ final class DaemonSupervisor<T> extends AbstractBehavior<DaemonSupervisor.Input>
             return;
         }
         Instance instance = new Instance(number, System.nanoTime());
-        onReply(leases.acquire(number), (isHeld, failure) -> {
+        onReply(leases.acquire(number), (isHeld, _) -> {
             acquiring.remove(number);
             if (Boolean.TRUE.equals(isHeld)) {
                 instances.put(number, instance);
@@ -273,7 +273,7 @@ final class DaemonSupervisor<T> extends AbstractBehavior<DaemonSupervisor.Input>
         timers.cancel(instance);
         instances.remove(instance.number);
         pendingReleaseCount++;
-        onReply(leases.release(instance.number), (released, failure) -> {
+        onReply(leases.release(instance.number), (_, _) -> {
             pendingReleaseCount--;
             checkLeft();
         });

@@ -55,7 +55,7 @@ final class ProjectionManagementRelay extends AbstractActorWithTimers {
     @Override
     public Receive createReceive() {
         return receiveBuilder()
-                .matchEquals(SUBSCRIBE, tick -> tellTopics(Topic.subscribe(Adapter.toTyped(getSelf()))))
+                .matchEquals(SUBSCRIBE, _ -> tellTopics(Topic.subscribe(Adapter.toTyped(getSelf()))))
                 .match(
                         ActorIdentity.class,
                         found -> found.getActorRef()

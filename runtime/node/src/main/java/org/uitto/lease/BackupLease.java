@@ -35,7 +35,7 @@ final class BackupLease implements BackupHost.Lease {
     @Override
     public CompletionStage<Boolean> acquire() {
         CompletableFuture<Boolean> outcome = new CompletableFuture<>();
-        keeper.tell(new LeaseHolderActor.Acquire(outcome, loss -> {}));
+        keeper.tell(new LeaseHolderActor.Acquire(outcome, _ -> {}));
         return outcome;
     }
 

@@ -36,7 +36,7 @@ final class LeaseAllocator {
             Map<Long, Integer> heldCounts,
             long nowNanos) {
         long own = request.claim().session();
-        Map<Long, Participant> seen = sets.computeIfAbsent(request.lease(), name -> new HashMap<>());
+        Map<Long, Participant> seen = sets.computeIfAbsent(request.lease(), _ -> new HashMap<>());
         seen.values().removeIf(participant -> participant.expiresAtNanos() - nowNanos <= 0);
         seen.put(own, new Participant(nowNanos + request.timeout().toNanos(), request.isLeaving()));
 

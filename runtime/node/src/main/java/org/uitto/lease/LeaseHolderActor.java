@@ -100,7 +100,7 @@ final class LeaseHolderActor extends AbstractBehavior<LeaseHolderActor.Input> {
     /** Whether the registry may consider this keeper the owner, even if the keeper never got the reply. */
     private boolean mayBeOurs;
 
-    private Consumer<Optional<Throwable>> onLoss = reason -> {};
+    private Consumer<Optional<Throwable>> onLoss = _ -> {};
 
     private LeaseHolderActor(ActorContext<Input> context, TimerScheduler<Input> timers, KeeperSetup setup) {
         super(context);

@@ -112,7 +112,7 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
     @Override
     protected SignalHandler<State> signalHandler() {
         return newSignalHandlerBuilder()
-                .onSignal(ReplicaSignal.LeadershipGained.class, (state, gained) -> {
+                .onSignal(ReplicaSignal.LeadershipGained.class, (_, gained) -> {
                     renewedAtNanos.clear();
                     allocator.clear();
                     term = gained.term();
@@ -148,7 +148,7 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
         renewedAtNanos.put(lease, clock.getAsLong());
         return Effect()
                 .persist(new Granted(lease, command.claim(), command.timeout()))
-                .thenReply(command.replyTo(), after -> new Held());
+                .thenReply(command.replyTo(), _ -> new Held());
     }
 
     /** The time of day only spares later leaders the wait; the monotonic clock bounds it. */
@@ -232,7 +232,7 @@ final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, L
             return Effect().reply(command.replyTo(), new NotHeld());
         }
         renewedAtNanos.remove(command.lease());
-        return Effect().persist(new Released(command.lease())).thenReply(command.replyTo(), after -> new NotHeld());
+        return Effect().persist(new Released(command.lease())).thenReply(command.replyTo(), _ -> new NotHeld());
     }
 
     @Override

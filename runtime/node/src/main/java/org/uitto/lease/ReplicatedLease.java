@@ -100,7 +100,7 @@ public final class ReplicatedLease extends Lease {
 
     @Override
     public CompletionStage<Boolean> acquire() {
-        return acquire(reason -> {});
+        return acquire(_ -> {});
     }
 
     @Override

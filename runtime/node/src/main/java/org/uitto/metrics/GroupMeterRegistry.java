@@ -158,7 +158,7 @@ final class GroupMeterRegistry {
     }
 
     private void registerOverloadCounter(String group) {
-        overloadMeters.computeIfAbsent(group, added -> {
+        overloadMeters.computeIfAbsent(group, _ -> {
             Meters meters = node.with(GROUP, group);
             meters.counter(
                     "uitto.group.overloads",

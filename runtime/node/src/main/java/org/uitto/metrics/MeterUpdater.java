@@ -69,7 +69,7 @@ final class MeterUpdater {
                         return Behaviors.same();
                     })
                     .onMessageEquals(Stop.INSTANCE, Behaviors::stopped)
-                    .onSignal(PostStop.class, stopped -> {
+                    .onSignal(PostStop.class, _ -> {
                         groups.remove();
                         transactions.remove();
                         node.ifPresent(NodeMeters::remove);

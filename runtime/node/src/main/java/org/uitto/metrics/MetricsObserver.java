@@ -44,7 +44,7 @@ final class MetricsObserver implements Consumer<ProtocolEvent> {
     }
 
     GroupCounters of(GroupId group) {
-        return groups.computeIfAbsent(group, added -> new GroupCounters(commits, entries, clock));
+        return groups.computeIfAbsent(group, _ -> new GroupCounters(commits, entries, clock));
     }
 
     void remove(GroupId group) {

@@ -158,6 +158,6 @@ final class RoleGauges {
     }
 
     private AtomicInteger countOf(Role role) {
-        return counts.computeIfAbsent(role, added -> new AtomicInteger());
+        return counts.computeIfAbsent(role, _ -> new AtomicInteger());
     }
 }

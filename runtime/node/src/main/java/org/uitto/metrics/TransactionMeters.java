@@ -19,7 +19,7 @@ final class TransactionMeters {
     /** Registers the meters of new logs and procedures. */
     void poll() {
         counters.all()
-                .forEach((log, counts) -> byLog.computeIfAbsent(log, added -> {
+                .forEach((log, counts) -> byLog.computeIfAbsent(log, _ -> {
                     Meters meters = node.with("group", log);
                     meters.counter(
                             "uitto.transaction.commits",
@@ -35,7 +35,7 @@ final class TransactionMeters {
                             counts.conflicts()::sum);
                     return meters;
                 }));
-        counters.procedures().forEach((name, counts) -> byProcedure.computeIfAbsent(name, added -> add(name, counts)));
+        counters.procedures().forEach((name, counts) -> byProcedure.computeIfAbsent(name, _ -> add(name, counts)));
     }
 
     private Meters add(String procedure, TransactionCounters.OfProcedure counts) {

@@ -183,7 +183,7 @@ public final class Recovery {
      * @param contacts the addresses of the nodes to ask
      */
     public CompletionStage<List<String>> checkSlices(Collection<String> actors, List<String> contacts) {
-        return forEachType(actors, actor -> contacts, SliceOwners::problems);
+        return forEachType(actors, _ -> contacts, SliceOwners::problems);
     }
 
     private CompletionStage<List<String>> forEachType(

@@ -182,7 +182,7 @@ final class RecoveryAnalysis {
                         || survivors.isEmpty()
                         || reply.status()
                                         .lastLog()
-                                        .compareTo(survivors.get(0).status().lastLog())
+                                        .compareTo(survivors.getFirst().status().lastLog())
                                 > 0)
                 .findFirst()
                 .map(reply ->
@@ -199,9 +199,9 @@ final class RecoveryAnalysis {
                     + "\"; if no disk can be brought back, restore a backup.");
         } else if (survivors.stream().anyMatch(Reply::hasLeader)) {
             return Optional.of("Group " + group + " still has a leader, according to "
-                    + survivors.get(0).node() + ". Try again in a moment.");
+                    + survivors.getFirst().node() + ". Try again in a moment.");
         }
-        Reply best = survivors.get(0);
+        Reply best = survivors.getFirst();
         return best.status()
                 .trouble()
                 .map(error -> "Node " + best.node() + " has the latest data, but its state is unreliable: " + error

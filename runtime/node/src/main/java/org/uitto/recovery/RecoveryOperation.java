@@ -104,7 +104,7 @@ final class RecoveryOperation {
     }
 
     private RecoveryOutcome reconfigure() {
-        Survivor best = plan.survivors().get(0);
+        Survivor best = plan.survivors().getFirst();
         SortedMap<NodeId, String> survivors = new TreeMap<>();
         plan.survivors().forEach(each -> survivors.put(new NodeId(each.node()), each.contact()));
         Optional<Outcome> started = ask(
@@ -174,7 +174,7 @@ final class RecoveryOperation {
     private boolean awaitStatus(Survivor survivor, Predicate<GroupStatus> condition) {
         while (true) {
             boolean isMet = platform.join(access.status(group, survivor.contact(), STATUS_TIMEOUT)
-                    .handle((status, failure) -> status != null && condition.test(status.group())));
+                    .handle((status, _) -> status != null && condition.test(status.group())));
             if (isMet || platform.nanoTime() > deadlineNanos) {
                 return isMet;
             }

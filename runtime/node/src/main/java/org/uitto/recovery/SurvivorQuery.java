@@ -73,7 +73,7 @@ final class SurvivorQuery {
                 status.group()
                         .configuration()
                         .members()
-                        .forEach((node, member) -> member.contact().ifPresent(next::add));
+                        .forEach((_, member) -> member.contact().ifPresent(next::add));
             });
             next.removeAll(asked);
         }
@@ -92,12 +92,14 @@ final class SurvivorQuery {
                 survivors.stream().map(SurvivorQuery::survivor).toList(),
                 ownLost.stream().map(NodeId::value).collect(Collectors.toSet()),
                 canBootstrap
-                        ? writtenAt(survivors.get(0), survivors.get(0).status().commitIndex())
+                        ? writtenAt(
+                                survivors.getFirst(),
+                                survivors.getFirst().status().commitIndex())
                         : Optional.empty(),
                 canBootstrap
                         ? writtenAt(
-                                survivors.get(0),
-                                survivors.get(0).status().lastLog().index())
+                                survivors.getFirst(),
+                                survivors.getFirst().status().lastLog().index())
                         : Optional.empty(),
                 !interrupted.isEmpty());
     }

@@ -26,7 +26,7 @@ record DiskWriteSpans(Tracer tracer, NodeId self, LogProgressObserver times) {
         for (TracedEntry entry : entries) {
             OptionalLong durable = times.of(entry.group()).durable(entry.position());
             if (durable.isPresent()) { // Otherwise the timestamp has already been evicted.
-                writes.computeIfAbsent(new Write(entry.group(), durable.getAsLong()), added -> new ArrayList<>())
+                writes.computeIfAbsent(new Write(entry.group(), durable.getAsLong()), _ -> new ArrayList<>())
                         .add(entry);
             }
         }

@@ -34,7 +34,7 @@ final class LogProgressObserver implements Consumer<ProtocolEvent> {
     }
 
     LogTimestamps of(GroupId group) {
-        return groups.computeIfAbsent(group, added -> new LogTimestamps());
+        return groups.computeIfAbsent(group, _ -> new LogTimestamps());
     }
 
     /** Returns the timestamps of a group; empty if it has no replica here, or an idle one. */

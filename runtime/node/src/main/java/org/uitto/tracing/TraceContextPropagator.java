@@ -104,7 +104,7 @@ final class TraceContextPropagator extends AbstractBehavior<Object> {
                         Start.class,
                         start -> Behaviors.setup(context ->
                                 Behaviors.withTimers(timers -> new TraceContextPropagator(context, timers, start))))
-                .onAnyMessage(ignored -> Behaviors.same())
+                .onAnyMessage(_ -> Behaviors.same())
                 .build();
     }
 

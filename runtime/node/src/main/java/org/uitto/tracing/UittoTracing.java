@@ -36,7 +36,7 @@ public final class UittoTracing implements AutoCloseable {
         Tracer tracer = openTelemetry.getTracer("org.uitto");
         LogProgressObserver times = new LogProgressObserver(System::nanoTime);
         if (raft.node().isEmpty()) {
-            return new UittoTracing(operations.follow(new OpenTelemetryTracer(tracer, times, entry -> {})));
+            return new UittoTracing(operations.follow(new OpenTelemetryTracer(tracer, times, _ -> {})));
         }
         NodeId self = raft.node().get();
         ActorRef<Object> nodes = TraceContextPropagator.of(system);

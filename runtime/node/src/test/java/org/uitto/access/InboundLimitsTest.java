@@ -151,9 +151,9 @@ class InboundLimitsTest {
         try {
             socket.getInputStream().read();
             return false;
-        } catch (SocketTimeoutException e) {
+        } catch (SocketTimeoutException _) {
             return true;
-        } catch (SocketException e) {
+        } catch (SocketException _) {
             return false;
         }
     }

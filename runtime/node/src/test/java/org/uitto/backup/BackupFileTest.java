@@ -184,7 +184,8 @@ class BackupFileTest {
         }
 
         assertEquals(List.of(first, later), BackupChain.endingWith(later).files());
-        assertEquals(next.last(), BackupChain.endingWith(later).newest().get(0).last());
+        assertEquals(
+                next.last(), BackupChain.endingWith(later).newest().getFirst().last());
         Files.delete(first);
         assertTrue(refusal(later).contains("is missing: " + first));
         Files.move(write("other", LogPosition.ZERO, true, Optional.empty()), first);

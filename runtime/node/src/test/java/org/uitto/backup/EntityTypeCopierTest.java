@@ -88,13 +88,13 @@ class EntityTypeCopierTest {
     void anUnavailableGroupOfASplitTypeLeavesAPartialBackup() throws IOException {
         assertEquals(
                 Set.of(SECOND),
-                copy(query -> split(""), Set.of(SECOND), FIRST, SECOND).keySet());
+                copy(_ -> split(""), Set.of(SECOND), FIRST, SECOND).keySet());
         assertEquals(1, groupsInFile);
     }
 
     @Test
     void theOtherGroupsAreCopiedIfTheFirstIsLost() throws IOException {
-        IntFunction<Layout> lost = query -> {
+        IntFunction<Layout> lost = _ -> {
             throw new CompletionException(new TimeoutException());
         };
 
@@ -117,19 +117,18 @@ class EntityTypeCopierTest {
     void theGroupsOfAnUnsplitTypeAreIndependent() throws IOException {
         assertEquals(
                 Set.of(SECOND),
-                copy(query -> Layout.UNSPLIT, Set.of(SECOND), FIRST, SECOND).keySet());
+                copy(_ -> Layout.UNSPLIT, Set.of(SECOND), FIRST, SECOND).keySet());
         assertEquals(1, groupsInFile);
     }
 
     @Test
     void aBackupOfAllGroupsNeedsThoseThatNoNodeHasReported() throws IOException {
         Layout unsplit = new Layout(List.of(FIRST, SECOND), Set.of(), Set.of(), "", false);
-        assertEquals(Map.of(), copy(query -> unsplit, Set.of(SECOND), FIRST));
+        assertEquals(Map.of(), copy(_ -> unsplit, Set.of(SECOND), FIRST));
 
         isWhole = true;
-        assertEquals(
-                Set.of(SECOND), copy(query -> unsplit, Set.of(SECOND), FIRST).keySet());
-        assertEquals(Map.of(), copy(query -> unsplit, Set.of(), FIRST));
+        assertEquals(Set.of(SECOND), copy(_ -> unsplit, Set.of(SECOND), FIRST).keySet());
+        assertEquals(Map.of(), copy(_ -> unsplit, Set.of(), FIRST));
         assertEquals(List.of(FIRST, FIRST, FIRST, SECOND), copies);
     }
 

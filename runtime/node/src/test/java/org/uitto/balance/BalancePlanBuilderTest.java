@@ -123,7 +123,7 @@ class BalancePlanBuilderTest {
         assertEquals(new Share(3, 3, 0, 0), plan(goal).shares().get(node("a")));
         BalancePlan ofOne = plan(goal.of(Set.of("two")));
         assertEquals(List.of("two"), ofOne.moves().stream().map(Move::group).toList());
-        assertTrue(ofOne.moves().get(0).leader().isPresent(), ofOne::toString);
+        assertTrue(ofOne.moves().getFirst().leader().isPresent(), ofOne::toString);
     }
 
     @Test

@@ -65,7 +65,7 @@ class BalanceRunTest {
     void endsIfItsMovesAreUndone() {
         BalancePlan same = plan();
         List<Integer> numbers = new ArrayList<>();
-        BalanceRun.Mover mover = (move, number, count) -> {
+        BalanceRun.Mover mover = (_, number, _) -> {
             numbers.add(number);
             return new MoveOutcome(Result.DONE, "");
         };

@@ -88,11 +88,11 @@ class ProjectionManagementTest {
                 .init(
                         key,
                         1,
-                        number -> ProjectionBehavior.create(JdbcProjection.exactlyOnce(
+                        _ -> ProjectionBehavior.create(JdbcProjection.exactlyOnce(
                                 id,
                                 new NoEvents(),
                                 Session::open,
-                                () -> JdbcHandler.fromFunction((session, event) -> {}),
+                                () -> JdbcHandler.fromFunction((_, _) -> {}),
                                 system)),
                         ProjectionBehavior.stopMessage());
         return id;

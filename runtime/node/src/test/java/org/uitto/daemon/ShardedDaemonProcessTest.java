@@ -67,7 +67,7 @@ class ShardedDaemonProcessTest {
                     .onMessageEquals("fail", () -> {
                         throw new IllegalStateException("expected");
                     })
-                    .onSignal(PostStop.class, stopped -> {
+                    .onSignal(PostStop.class, _ -> {
                         running.remove(number, own);
                         return Behaviors.same();
                     })
@@ -142,7 +142,7 @@ class ShardedDaemonProcessTest {
         assertThrows(IllegalArgumentException.class, () -> init("a", system, 1, "stop"));
         assertThrows(
                 IllegalArgumentException.class,
-                () -> ShardedDaemonProcess.get(system).init(String.class, "other", -1, number -> Behaviors.empty()));
+                () -> ShardedDaemonProcess.get(system).init(String.class, "other", -1, _ -> Behaviors.empty()));
     }
 
     @Test

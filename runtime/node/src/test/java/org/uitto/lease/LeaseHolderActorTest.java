@@ -283,7 +283,7 @@ class LeaseHolderActorTest {
     @Test
     void survivesACallbackThatThrows() throws Exception {
         CompletableFuture<Boolean> outcome = new CompletableFuture<>();
-        keeper.tell(new LeaseHolderActor.Acquire(outcome, reason -> {
+        keeper.tell(new LeaseHolderActor.Acquire(outcome, _ -> {
             throw new IllegalStateException("as asked");
         }));
         expectRequest(Acquire.class).replyTo().tell(new Held());

@@ -64,7 +64,7 @@ class LeasesPageTest {
         Lease lease = LeaseProvider.get(system).getLease("of " + block, block, "me");
         TimeoutSettings times = lease.getSettings().timeoutSettings();
 
-        PekkoLeaseTest.acquireEventually(lease, reason -> {});
+        PekkoLeaseTest.acquireEventually(lease, _ -> {});
         assertTrue(lease.checkLease(), block);
         assertEquals(Duration.ofSeconds(timeoutSeconds), times.getHeartbeatTimeout(), block);
         assertEquals(Duration.ofSeconds(intervalSeconds), times.getHeartbeatInterval(), block);

@@ -53,11 +53,11 @@ class PekkoLeaseTest {
             Lease outside = lease(members.startClient("client"), "z");
             assertFalse(onA.checkLease());
 
-            acquireEventually(onA, reason -> {});
+            acquireEventually(onA, _ -> {});
             assertTrue(onA.checkLease());
             assertTrue(outcome(onA.acquire()), "the owner may acquire it again");
             assertFalse(outcome(onB.acquire()));
-            assertFalse(outcome(outside.acquire(reason -> {})));
+            assertFalse(outcome(outside.acquire(_ -> {})));
             assertFalse(onB.checkLease());
             assertTrue(outcome(onB.release()), "releasing succeeds for a non-owner");
             assertTrue(onA.checkLease());
@@ -80,7 +80,7 @@ class PekkoLeaseTest {
         try (LoopbackMembers members = new LoopbackMembers(SETTINGS, "a")) {
             Lease first = lease(members.system("a"), "x");
             Lease second = lease(members.startClient("client"), "y");
-            acquireEventually(first, reason -> {});
+            acquireEventually(first, _ -> {});
             FencingToken earlier = token(first).orElseThrow();
             assertEquals(Optional.empty(), token(second));
 
@@ -152,11 +152,11 @@ class PekkoLeaseTest {
     @Tag("thorough")
     void anotherOwnerEventuallyAcquiresACrashedOwnersLease() throws Exception {
         try (LoopbackMembers members = new LoopbackMembers(SHORT_LIVED, "a", "b", "c")) {
-            acquireEventually(lease(members.startClient("client"), "x"), reason -> {});
+            acquireEventually(lease(members.startClient("client"), "x"), _ -> {});
 
             members.stop("client");
 
-            acquireEventually(lease(members.system("a"), "y"), reason -> {});
+            acquireEventually(lease(members.system("a"), "y"), _ -> {});
         }
     }
 

@@ -59,11 +59,11 @@ class SingletonLeaseTest {
     private final AtomicInteger maxRunning = new AtomicInteger();
 
     private Behavior<String> singleton(String node) {
-        return Behaviors.setup(context -> {
+        return Behaviors.setup(_ -> {
             maxRunning.accumulateAndGet(running.incrementAndGet(), Math::max);
             events.add("started on " + node);
             return Behaviors.receive(String.class)
-                    .onSignal(PostStop.class, stopped -> {
+                    .onSignal(PostStop.class, _ -> {
                         running.decrementAndGet();
                         events.add("stopped on " + node);
                         return Behaviors.same();

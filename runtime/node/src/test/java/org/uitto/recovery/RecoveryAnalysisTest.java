@@ -118,7 +118,7 @@ class RecoveryAnalysisTest {
                 .contains("Its state differs."));
         RecoveryAnalysis analysis = analysis(nodes("c", "d", "e"), wrong, reply("b", Role.CANDIDATE, 7));
         assertEquals(Optional.empty(), analysis.problem());
-        assertEquals(new NodeId("b"), analysis.survivors().get(0).node());
+        assertEquals(new NodeId("b"), analysis.survivors().getFirst().node());
     }
 
     @Test

@@ -55,7 +55,7 @@ class RehearsalTest {
         protected CommandHandler<String, String, String> commandHandler() {
             return newCommandHandlerBuilder()
                     .forNullState()
-                    .onCommand(String.class, (none, text) -> Effect().persist(text))
+                    .onCommand(String.class, (_, text) -> Effect().persist(text))
                     .build();
         }
 
@@ -63,7 +63,7 @@ class RehearsalTest {
         protected EventHandler<String, String> eventHandler() {
             return newEventHandlerBuilder()
                     .forNullState()
-                    .onEvent(String.class, (none, text) -> text)
+                    .onEvent(String.class, (_, text) -> text)
                     .build();
         }
     }
@@ -102,7 +102,7 @@ class RehearsalTest {
 
             assertEquals(new State(5), outcome.state());
             assertEquals(5L, outcome.reply());
-            assertEquals(probe.getRef(), outcome.replies().get(0).replyTo());
+            assertEquals(probe.getRef(), outcome.replies().getFirst().replyTo());
             assertEquals(
                     3L,
                     counter.handle(new State(3), new Counter.GetValue(Rehearsal.asker()))
@@ -125,12 +125,12 @@ class RehearsalTest {
 
         @Override
         protected CommandHandler<String, Said, String> commandHandler() {
-            return (state, word) -> Effect().persist(new Said(word));
+            return (_, word) -> Effect().persist(new Said(word));
         }
 
         @Override
         protected EventHandler<String, Said> eventHandler() {
-            return (state, said) -> said.word();
+            return (_, said) -> said.word();
         }
     }
 

@@ -72,7 +72,7 @@ class QuotedPathTest {
                 ConfigFactory.parseMap(Map.of(setting, "'/srv/shop'")).withFallback(ConfigFactory.defaultReference());
 
         Finding first =
-                SettingsReview.of(NodeConfig.complete(defaults), defaults).get(0);
+                SettingsReview.of(NodeConfig.complete(defaults), defaults).getFirst();
 
         assertEquals(setting, first.path());
         assertTrue(first.isRefused());
@@ -96,7 +96,7 @@ class QuotedPathTest {
         Path former = Path.of("'" + name + "'"); // Such a folder is always below the working directory.
         Path journal = Files.createDirectories(former.resolve("journal"));
         try {
-            Finding finding = review("uitto.data-directory", name).get(0);
+            Finding finding = review("uitto.data-directory", name).getFirst();
 
             assertTrue(
                     finding.isRefused()

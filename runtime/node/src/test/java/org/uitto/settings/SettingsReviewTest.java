@@ -72,7 +72,7 @@ class SettingsReviewTest {
                 ConfigFactory.parseString(settings).withFallback(known).resolve(), known);
 
         assertEquals(List.of(true), first.stream().map(Finding::isRefused).toList(), first.toString());
-        assertTrue(first.get(0).text().contains("Did you mean " + meant + "?"), first.toString());
+        assertTrue(first.getFirst().text().contains("Did you mean " + meant + "?"), first.toString());
         assertEquals(List.of(false), withData.stream().map(Finding::isRefused).toList(), withData.toString());
     }
 
@@ -91,7 +91,7 @@ class SettingsReviewTest {
         List<Finding> findings = findings(settings);
 
         assertEquals(List.of(false), findings.stream().map(Finding::isRefused).toList(), findings.toString());
-        assertTrue(findings.get(0).text().contains(text), findings.toString());
+        assertTrue(findings.getFirst().text().contains(text), findings.toString());
     }
 
     @ParameterizedTest
@@ -116,7 +116,7 @@ class SettingsReviewTest {
         List<Finding> findings = findings(settings);
 
         assertEquals(List.of(true), findings.stream().map(Finding::isRefused).toList(), findings.toString());
-        assertTrue(findings.get(0).text().contains(text), findings.toString());
+        assertTrue(findings.getFirst().text().contains(text), findings.toString());
     }
 
     @ParameterizedTest
@@ -137,7 +137,7 @@ class SettingsReviewTest {
 
             assertEquals(
                     List.of(true), findings.stream().map(Finding::isRefused).toList(), findings.toString());
-            assertTrue(findings.get(0).text().contains(text), findings.toString());
+            assertTrue(findings.getFirst().text().contains(text), findings.toString());
         }
     }
 

@@ -107,7 +107,7 @@ class TracesTest {
         List<SpanData> named =
                 spans(root).stream().filter(span -> span.getName().equals(name)).toList();
         assertEquals(1, named.size(), () -> name + " in " + spans(root));
-        return named.get(0);
+        return named.getFirst();
     }
 
     private List<SpanData> spans(Span root) {
@@ -200,7 +200,7 @@ class TracesTest {
         });
 
         Span caller = inSpan(() -> IntStream.range(0, 50)
-                .mapToObj(i -> increment().toCompletableFuture())
+                .mapToObj(_ -> increment().toCompletableFuture())
                 .toList()
                 .forEach(CompletableFuture::join));
         waitAtMost(Duration.ofMinutes(1))
@@ -299,12 +299,10 @@ class TracesTest {
                         .filter(span -> span.getName().equals("uitto.ask") && !isIncrement(span))
                         .toList(),
                 "the proxy's internal messages are not traced");
-        assertEquals(ask.getSpanId(), handled.get(0).getParentSpanId());
-        long term = handled.get(0).getAttributes().get(SpanAttributes.TERM);
+        assertEquals(ask.getSpanId(), handled.getFirst().getParentSpanId());
+        long term = handled.getFirst().getAttributes().get(SpanAttributes.TERM);
         assertNotEquals(first.getAttributes().get(SpanAttributes.TERM), term);
-        assertEquals(
-                term,
-                ask.getEvents().get(ask.getEvents().size() - 1).getAttributes().get(SpanAttributes.TERM));
+        assertEquals(term, ask.getEvents().getLast().getAttributes().get(SpanAttributes.TERM));
     }
 
     private static boolean isIncrement(SpanData ask) {

@@ -30,9 +30,7 @@ final class Basket extends ReplicatedBehavior<Basket.Command, List<String>, Map<
     protected CommandHandler<Command, List<String>, Map<String, Integer>> commandHandler() {
         return newCommandHandlerBuilder()
                 .forAnyState()
-                .onCommand(
-                        Put.class,
-                        (state, put) -> Effect().persist(put.items()).thenReply(put.replyTo(), Basket::items))
+                .onCommand(Put.class, (_, put) -> Effect().persist(put.items()).thenReply(put.replyTo(), Basket::items))
                 .onCommand(Show.class, (state, show) -> Effect().reply(show.replyTo(), items(state)))
                 .build();
     }

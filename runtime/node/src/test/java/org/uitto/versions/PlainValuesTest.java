@@ -74,12 +74,12 @@ class PlainValuesTest {
 
         @Override
         protected CommandHandler<Basket.Command, Noted, State> commandHandler() {
-            return (state, command) -> Effect().none();
+            return (_, _) -> Effect().none();
         }
 
         @Override
         protected EventHandler<State, Noted> eventHandler() {
-            return (state, event) -> state;
+            return (state, _) -> state;
         }
     }
 

@@ -63,13 +63,13 @@ public final class ShopAfter extends ReplicatedBehavior<ShopAfter.Command, ShopA
                 .forAnyState()
                 .onCommand(
                         Buy.class,
-                        (state, buy) -> Effect()
+                        (_, buy) -> Effect()
                                 .persist(new Bought(new Line(
-                                        buy.item(), buy.note(), buy.note().map(note -> Colour.RED), buy.count())))
+                                        buy.item(), buy.note(), buy.note().map(_ -> Colour.RED), buy.count())))
                                 .thenReply(buy.replyTo(), ShopAfter::shown))
                 .onCommand(
                         Cancel.class,
-                        (state, cancel) -> Effect()
+                        (_, cancel) -> Effect()
                                 .persist(new Cancelled(cancel.item()))
                                 .thenReply(cancel.replyTo(), ShopAfter::shown))
                 .onCommand(Show.class, (state, show) -> Effect().reply(show.replyTo(), shown(state)))

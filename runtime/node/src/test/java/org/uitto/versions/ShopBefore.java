@@ -48,7 +48,7 @@ public final class ShopBefore extends ReplicatedBehavior<ShopBefore.Command, Sho
                 .forAnyState()
                 .onCommand(
                         Buy.class,
-                        (state, buy) -> Effect()
+                        (_, buy) -> Effect()
                                 .persist(new Bought(new Line(buy.item(), buy.count())))
                                 .thenReply(buy.replyTo(), after -> new Shown(after.lines())))
                 .onCommand(Show.class, (state, show) -> Effect().reply(show.replyTo(), new Shown(state.lines())))

@@ -40,7 +40,7 @@ final class OffloadingExecutor implements Executor {
         try {
             pool.execute(() -> poolLoad.meter().run(stage, task));
             return true;
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             return false; // The dispatcher has shut down since it accepted the task, so the loop runs it.
         }
     }

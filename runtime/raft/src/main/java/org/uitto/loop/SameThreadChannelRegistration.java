@@ -73,7 +73,7 @@ final class SameThreadChannelRegistration implements ChannelRegistration {
         }
         try {
             key.ifPresent(known -> known.interestOps(interest.applyAsInt(known.interestOps())));
-        } catch (CancelledKeyException e) {
+        } catch (CancelledKeyException _) {
             return true; // The channel is closed, so there is nothing to change.
         }
         return key.isPresent();

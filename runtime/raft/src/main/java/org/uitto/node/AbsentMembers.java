@@ -38,7 +38,7 @@ final class AbsentMembers {
         List<Contact> absent = absentByGroup.remove(group);
         if (absent != null) {
             absent.forEach(
-                    contact -> groupCounts.computeIfPresent(contact, (key, count) -> count == 1 ? null : count - 1));
+                    contact -> groupCounts.computeIfPresent(contact, (_, count) -> count == 1 ? null : count - 1));
         }
     }
 

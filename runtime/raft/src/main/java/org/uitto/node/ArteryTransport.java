@@ -84,7 +84,7 @@ public final class ArteryTransport implements PeerTransport {
                 Supplier<Duration> time,
                 Supplier<List<String>> unconfirmed,
                 BooleanSupplier isNonMember) {
-            this(nodes, time, unconfirmed, isNonMember, (envelope, redeliver) -> true);
+            this(nodes, time, unconfirmed, isNonMember, (_, _) -> true);
         }
 
         /** Describes a search that lasts as long as the log is empty. */

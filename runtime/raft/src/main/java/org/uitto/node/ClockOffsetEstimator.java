@@ -68,7 +68,7 @@ final class ClockOffsetEstimator {
     /** Asks all peers again; to be called every {@link #INTERVAL}. */
     void onTick() {
         peers.values().removeIf(unanswered -> unanswered >= MAX_UNANSWERED);
-        peers.replaceAll((peer, unanswered) -> unanswered + 1);
+        peers.replaceAll((_, unanswered) -> unanswered + 1);
         peers.keySet().forEach(this::ask);
         readings.values().removeIf(reading -> clock.monotonicMillis() - reading.atMillis() > MAX_AGE_MILLIS);
         publish();

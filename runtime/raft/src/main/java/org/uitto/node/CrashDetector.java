@@ -85,12 +85,12 @@ final class CrashDetector extends AbstractBehavior<Object> {
     public Receive<Object> createReceive() {
         return newReceiveBuilder()
                 .onMessageEquals(Connect.INSTANCE, this::connect)
-                .onMessage(Tcp.Connected.class, connected -> onConnected())
+                .onMessage(Tcp.Connected.class, _ -> onConnected())
                 .onMessage(Tcp.CommandFailed.class, this::onFailed)
-                .onMessage(Tcp.ConnectionClosed.class, closed -> onClosed())
+                .onMessage(Tcp.ConnectionClosed.class, _ -> onClosed())
                 .onMessageEquals(Stable.INSTANCE, this::onStable)
                 .onMessageEquals(Renew.INSTANCE, this::onRenew)
-                .onAnyMessage(ignored -> this) // The other node sends nothing on an idle connection.
+                .onAnyMessage(_ -> this) // The other node sends nothing on an idle connection.
                 .build();
     }
 

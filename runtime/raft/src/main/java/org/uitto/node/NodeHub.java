@@ -235,7 +235,7 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
 
     /** Creates a hub that reports the peers' times of day to {@code clock}. */
     public static Behavior<Message> create(HubSetup setup, ClusterClock clock) {
-        return create(setup, clock, from -> {});
+        return create(setup, clock, _ -> {});
     }
 
     /**
@@ -295,7 +295,7 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
         } else if (batches.isEmpty()) {
             timers.startSingleTimer(Flush.INSTANCE, BATCH_DELAY);
         }
-        batches.computeIfAbsent(outgoing.to(), added -> new ArrayList<>()).add(outgoing.envelope());
+        batches.computeIfAbsent(outgoing.to(), _ -> new ArrayList<>()).add(outgoing.envelope());
         return this;
     }
 

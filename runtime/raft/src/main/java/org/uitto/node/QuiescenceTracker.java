@@ -81,7 +81,7 @@ final class QuiescenceTracker {
     void addLed(QuiescentGroup group, List<Contact> followers, ActorRef<RaftInput> raft, long nowNanos) {
         led.put(group.group(), new LedGroup(group.quiescent(), followers, raft, nowNanos));
         for (Contact follower : followers) {
-            SentList list = sent.computeIfAbsent(follower, added -> new SentList());
+            SentList list = sent.computeIfAbsent(follower, _ -> new SentList());
             list.groups.put(group.group(), group.quiescent());
             changed(list);
         }
@@ -161,7 +161,7 @@ final class QuiescenceTracker {
      * @return whether the list is now complete
      */
     boolean onListPart(Contact leader, long listVersion, int total, List<QuiescentGroup> part, long nowNanos) {
-        ReceivedList list = received.computeIfAbsent(leader, added -> new ReceivedList(nowNanos));
+        ReceivedList list = received.computeIfAbsent(leader, _ -> new ReceivedList(nowNanos));
         if (list.partialVersion != listVersion) {
             list.partialVersion = listVersion;
             list.partial = new LinkedHashMap<>();

@@ -60,6 +60,6 @@ final class WatchedLeaders {
 
     /** Records that the detector of {@code node} has reported a crash and stopped. */
     void crashed(NodeId node) {
-        leaders.computeIfPresent(node, (id, known) -> new Leader(known.heardAtNanos(), true));
+        leaders.computeIfPresent(node, (_, known) -> new Leader(known.heardAtNanos(), true));
     }
 }

@@ -124,7 +124,7 @@ final class ChunkingActor extends AbstractBehavior<Object> {
     private void onQueued(QueuedMessage queued) {
         Address system = queued.to().path().address();
         PeerQueue queue = queues.computeIfAbsent(
-                new QueueKey(system, queued.isUrgent()), added -> new PeerQueue(peerActorOf(system)));
+                new QueueKey(system, queued.isUrgent()), _ -> new PeerQueue(peerActorOf(system)));
         if (queue.add(queued)) {
             startNext(queue);
         } else {

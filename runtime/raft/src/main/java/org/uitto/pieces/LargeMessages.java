@@ -213,7 +213,7 @@ public final class LargeMessages implements Extension {
 
     /** Returns whether a chunked message for the local {@code actor} is being received. */
     public boolean isComing(ActorRef<?> actor) {
-        return isComing(actor, from -> true);
+        return isComing(actor, _ -> true);
     }
 
     /**

@@ -62,6 +62,6 @@ public final class PatientAsk {
                             }
                         },
                         system.executionContext());
-        reply.minimalCompletionStage().whenComplete((value, failure) -> timer.cancel());
+        reply.minimalCompletionStage().whenComplete((_, _) -> timer.cancel());
     }
 }

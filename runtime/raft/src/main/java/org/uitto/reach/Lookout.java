@@ -76,7 +76,7 @@ public final class Lookout {
             diagnoses.put(contact, connectionError.get());
             return;
         }
-        groups.apply(contact).whenComplete((hosted, failure) -> {
+        groups.apply(contact).whenComplete((hosted, _) -> {
             if (hosted == null) {
                 blocking.execute(() -> diagnoses.put(
                         contact, certificates.obstacle(contact.toString()).orElseGet(() -> noReplyMessage(contact))));
@@ -108,9 +108,9 @@ public final class Lookout {
         try (Socket socket = new Socket()) {
             socket.connect(address, CONNECT_TIMEOUT_MILLIS);
             return Optional.empty();
-        } catch (SocketTimeoutException e) {
+        } catch (SocketTimeoutException _) {
             return Optional.of("connection timed out");
-        } catch (ConnectException e) {
+        } catch (ConnectException _) {
             return Optional.of("connection refused; is the node up?");
         } catch (IOException e) {
             return Optional.of("connection failed: " + e.getMessage());

@@ -99,7 +99,7 @@ final class FolderName {
     }
 
     private static boolean hasData(File folder) {
-        String[] names = folder.list((parent, name) -> !name.equals("lost+found") && !name.startsWith("."));
+        String[] names = folder.list((_, name) -> !name.equals("lost+found") && !name.startsWith("."));
         return names != null && names.length > 0;
     }
 

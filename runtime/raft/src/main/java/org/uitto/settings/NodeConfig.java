@@ -113,9 +113,9 @@ public final class NodeConfig {
                         ? ConfigFactory.parseFile(new File(source.group(2)), options)
                         : ConfigFactory.parseURL(URI.create(source.group(1)).toURL(), options);
                 List.of(NODE, MEMBERS, CONTACT_POINTS, ADDRESS).forEach(file::hasPath);
-            } catch (ConfigException.NotResolved e) {
+            } catch (ConfigException.NotResolved _) {
                 return true;
-            } catch (ConfigException | IllegalArgumentException | MalformedURLException e) {
+            } catch (ConfigException | IllegalArgumentException | MalformedURLException _) {
                 // It cannot be read again, so only its values count.
             }
         }

@@ -64,7 +64,7 @@ enum SettingUnit {
         long value;
         try {
             value = read(config, path);
-        } catch (ConfigException e) {
+        } catch (ConfigException _) {
             return Optional.of("\"" + text + "\" is not a " + noun + ". Write a number and a unit, such as \""
                     + defaultValue + "\".");
         }

@@ -199,7 +199,7 @@ public final class SettingsReview {
     private void checkReadable(String path, String problem, Runnable reading) {
         try {
             reading.run();
-        } catch (ConfigException e) {
+        } catch (ConfigException _) {
             findings.add(Finding.refused(path, text(settings.getValue(path)) + " is " + problem));
         }
     }
@@ -264,7 +264,7 @@ public final class SettingsReview {
     private static boolean hasData(String folder) {
         try {
             return Files.exists(Path.of(folder, "identity"));
-        } catch (InvalidPathException e) {
+        } catch (InvalidPathException _) {
             return false;
         }
     }

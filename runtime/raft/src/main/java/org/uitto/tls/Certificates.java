@@ -105,7 +105,7 @@ public final class Certificates implements Extension {
                         session.getPeerHost() + ":" + session.getPeerPort(),
                         certificate.getNotAfter().toInstant());
             }
-        } catch (SSLPeerUnverifiedException e) {
+        } catch (SSLPeerUnverifiedException _) {
             // The peer presented no certificate, because none is required.
         }
     }

@@ -41,8 +41,8 @@ final class ConnectionCloser extends AbstractActor {
     public Receive createReceive() {
         Duration timeout = system.settings().config().getDuration(FLUSH_TIMEOUT).plus(WAIT_AFTER_FLUSH);
         return receiveBuilder()
-                .match(Terminated.class, guardian -> getContext().setReceiveTimeout(timeout))
-                .match(ReceiveTimeout.class, elapsed -> {
+                .match(Terminated.class, _ -> getContext().setReceiveTimeout(timeout))
+                .match(ReceiveTimeout.class, _ -> {
                     Tcp.get(system).manager().tell(PoisonPill.getInstance(), getSelf());
                     getContext().stop(getSelf());
                 })

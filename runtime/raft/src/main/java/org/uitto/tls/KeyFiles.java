@@ -108,7 +108,7 @@ final class KeyFiles {
         try {
             own.verify(authority.getPublicKey());
             return true;
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException _) {
             return false;
         }
     }
@@ -117,14 +117,14 @@ final class KeyFiles {
         String file = settings.getString(setting);
         try {
             return Files.readAllBytes(Path.of(file));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             boolean isUnnamed = setting.equals(KEY_STORE) && file.endsWith("/.p12");
             throw new UnusableStoreException(
                     setting,
                     isUnnamed
                             ? "a client has no node name, so its key store must be configured explicitly: set this to, for example, \"tls/client.p12\"."
                             : "there is no file " + Path.of(file).toAbsolutePath() + "." + CREATE_HINT);
-        } catch (AccessDeniedException e) {
+        } catch (AccessDeniedException _) {
             throw new UnusableStoreException(
                     setting,
                     "permission denied: the user that runs this process cannot read " + file + ". Grant read access.");
@@ -169,7 +169,7 @@ final class KeyFiles {
                     return alias;
                 }
             }
-        } catch (UnrecoverableKeyException e) {
+        } catch (UnrecoverableKeyException _) {
             throw new UnusableStoreException(KEY_PASSWORD, "the key in " + wrongPassword(file));
         } catch (GeneralSecurityException e) {
             throw new UnusableStoreException(

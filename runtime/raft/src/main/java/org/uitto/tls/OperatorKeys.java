@@ -110,7 +110,7 @@ public final class OperatorKeys {
     private static boolean isOperator(String subject) {
         try {
             return new LdapName(subject).getRdns().contains(new Rdn(OPERATORS));
-        } catch (InvalidNameException e) {
+        } catch (InvalidNameException _) {
             return false;
         }
     }

@@ -54,7 +54,7 @@ abstract class SslEngineFactory extends ConfigSSLEngineProvider {
     public TrustManager[] trustManagers() {
         return Arrays.stream(super.trustManagers())
                 .map(manager -> manager instanceof X509ExtendedTrustManager delegate
-                        ? new ExplainingTrustManager(delegate, SSLTrustStore(), reason -> {})
+                        ? new ExplainingTrustManager(delegate, SSLTrustStore(), _ -> {})
                         : manager)
                 .toArray(TrustManager[]::new);
     }

@@ -37,7 +37,7 @@ final class TlsProbe {
             socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.getOutputStream().write(clientHello());
             return readResponse(socket);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Response.NONE;
         }
     }
@@ -46,9 +46,9 @@ final class TlsProbe {
         try {
             int type = socket.getInputStream().read();
             return type == HANDSHAKE || type == ALERT ? Response.TLS : Response.NOT_TLS;
-        } catch (SocketTimeoutException e) {
+        } catch (SocketTimeoutException _) {
             return Response.NONE;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Response.NOT_TLS;
         }
     }

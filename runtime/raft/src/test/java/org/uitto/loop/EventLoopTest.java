@@ -64,7 +64,7 @@ class EventLoopTest {
     private Thread newThread(Runnable body) {
         Thread thread = new Thread(body, "tested");
         thread.setDaemon(true);
-        thread.setUncaughtExceptionHandler((t, e) -> uncaught.add(e));
+        thread.setUncaughtExceptionHandler((_, e) -> uncaught.add(e));
         started.add(thread);
         return thread;
     }
@@ -81,7 +81,7 @@ class EventLoopTest {
         int threads = 4;
         int each = 20_000;
         List<List<Integer>> ran = IntStream.range(0, threads)
-                .mapToObj(i -> (List<Integer>) new ArrayList<Integer>())
+                .mapToObj(_ -> (List<Integer>) new ArrayList<Integer>())
                 .toList();
         List<Thread> ranOn = new ArrayList<>();
         CountDownLatch done = new CountDownLatch(threads * each);

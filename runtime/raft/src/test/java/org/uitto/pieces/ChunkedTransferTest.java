@@ -142,7 +142,7 @@ class ChunkedTransferTest {
 
         assertEquals(new Range(100, 0), transfer.probe());
         transfer.onAck(100);
-        assertEquals(new Range(100, CHUNK_BYTES), transfer.next().get(0));
+        assertEquals(new Range(100, CHUNK_BYTES), transfer.next().getFirst());
     }
 
     @Test

@@ -58,7 +58,7 @@ class MessageBatchingTest {
 
     /** Returns the remote reference to a new actor that can receive batches, and that forwards to {@code probe}. */
     private static ActorRef<Object> recipient(TestProbe<Object> probe) {
-        int incarnation = MessageBatching.get(THERE.system()).nextIncarnation(receiver -> {});
+        int incarnation = MessageBatching.get(THERE.system()).nextIncarnation(_ -> {});
         ActorRef<Object> actor = THERE.system()
                 .systemActorOf(
                         Behaviors.monitor(Object.class, probe.getRef(), Behaviors.ignore()),

@@ -41,7 +41,7 @@ public class CommandHandlerBuilder<Command, Event, State> implements CommandHand
 
     /** Cases for every state. */
     public ForState<Command, Event, State, State> forAnyState() {
-        return new ForState<>(this, state -> true);
+        return new ForState<>(this, _ -> true);
     }
 
     /** Cases for the states that {@code predicate} accepts. */
@@ -122,13 +122,13 @@ public class CommandHandlerBuilder<Command, Event, State> implements CommandHand
         @Override
         public <C extends Command> ForState<Command, Event, S, State> onCommand(
                 Class<C> type, Function<C, Effect<Event, State>> handler) {
-            return onCommand(type, (s, command) -> handler.apply(command));
+            return onCommand(type, (_, command) -> handler.apply(command));
         }
 
         @Override
         public <C extends Command> ForState<Command, Event, S, State> onCommand(
                 Class<C> type, Supplier<Effect<Event, State>> handler) {
-            return onCommand(type, (s, command) -> handler.get());
+            return onCommand(type, (_, _) -> handler.get());
         }
 
         @Override
@@ -140,24 +140,24 @@ public class CommandHandlerBuilder<Command, Event, State> implements CommandHand
         @Override
         public ForState<Command, Event, S, State> onCommand(
                 Predicate<Command> predicate, Function<Command, Effect<Event, State>> handler) {
-            return on(predicate, (s, command) -> handler.apply(command));
+            return on(predicate, (_, command) -> handler.apply(command));
         }
 
         @Override
         public CommandHandlerBuilder<Command, Event, State> onAnyCommand(
                 BiFunction<S, Command, Effect<Event, State>> handler) {
-            return on(command -> true, handler).builder;
+            return on(_ -> true, handler).builder;
         }
 
         @Override
         public CommandHandlerBuilder<Command, Event, State> onAnyCommand(
                 Function<Command, Effect<Event, State>> handler) {
-            return onAnyCommand((s, command) -> handler.apply(command));
+            return onAnyCommand((_, command) -> handler.apply(command));
         }
 
         @Override
         public CommandHandlerBuilder<Command, Event, State> onAnyCommand(Supplier<Effect<Event, State>> handler) {
-            return onAnyCommand((s, command) -> handler.get());
+            return onAnyCommand((_, _) -> handler.get());
         }
 
         /**
@@ -197,7 +197,7 @@ public class CommandHandlerBuilder<Command, Event, State> implements CommandHand
         /** Like the overload for a {@code BiFunction}; see {@link StateAndMessageFunction}. */
         public CommandHandlerBuilder<Command, Event, State> onAnyCommand(
                 StateAndMessageFunction<S, Command, Effect<Event, State>> handler) {
-            return on(command -> true, handler).builder;
+            return on(_ -> true, handler).builder;
         }
 
         @SuppressWarnings("unchecked") // The state predicate accepts only instances of S.

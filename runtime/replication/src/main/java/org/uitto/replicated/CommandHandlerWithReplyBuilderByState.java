@@ -27,14 +27,14 @@ public final class CommandHandlerWithReplyBuilderByState<Command, Event, S exten
     /** Handles commands of {@code type}, with a handler that does not need the state. */
     public <C extends Command> CommandHandlerWithReplyBuilderByState<Command, Event, S, State> onCommand(
             Class<C> type, Function<C, ReplyEffect<Event, State>> handler) {
-        cases.onCommand(type, (state, command) -> handler.apply(command));
+        cases.onCommand(type, (_, command) -> handler.apply(command));
         return this;
     }
 
     /** Handles commands of {@code type}, with a handler that needs neither the state nor the command. */
     public <C extends Command> CommandHandlerWithReplyBuilderByState<Command, Event, S, State> onCommand(
             Class<C> type, Supplier<ReplyEffect<Event, State>> handler) {
-        cases.onCommand(type, (state, command) -> handler.get());
+        cases.onCommand(type, (_, _) -> handler.get());
         return this;
     }
 
@@ -48,7 +48,7 @@ public final class CommandHandlerWithReplyBuilderByState<Command, Event, S exten
     /** Handles the commands that {@code predicate} accepts, with a handler that does not need the state. */
     public CommandHandlerWithReplyBuilderByState<Command, Event, S, State> onCommand(
             Predicate<Command> predicate, Function<Command, ReplyEffect<Event, State>> handler) {
-        cases.onCommand(predicate, (state, command) -> handler.apply(command));
+        cases.onCommand(predicate, (_, command) -> handler.apply(command));
         return this;
     }
 
@@ -62,12 +62,12 @@ public final class CommandHandlerWithReplyBuilderByState<Command, Event, S exten
     /** Handles every command that no earlier case matches, with a handler that does not need the state. */
     public CommandHandlerWithReply<Command, Event, State> onAnyCommand(
             Function<Command, ReplyEffect<Event, State>> handler) {
-        return CommandHandlerWithReplyBuilder.withReply(cases.onAnyCommand((state, command) -> handler.apply(command)));
+        return CommandHandlerWithReplyBuilder.withReply(cases.onAnyCommand((_, command) -> handler.apply(command)));
     }
 
     /** Handles every command that no earlier case matches, with a handler that needs neither the state nor the command. */
     public CommandHandlerWithReply<Command, Event, State> onAnyCommand(Supplier<ReplyEffect<Event, State>> handler) {
-        return CommandHandlerWithReplyBuilder.withReply(cases.onAnyCommand((state, command) -> handler.get()));
+        return CommandHandlerWithReplyBuilder.withReply(cases.onAnyCommand((_, _) -> handler.get()));
     }
 
     /** Returns a builder with the cases of this one followed by those of {@code other}. */

@@ -64,7 +64,7 @@ public class Effect<Event, State> {
 
     /** Runs {@code callback} after the commit. */
     public Effect<Event, State> thenRun(Runnable callback) {
-        return then(new PostCommitSideEffect.Run<>(state -> callback.run()));
+        return then(new PostCommitSideEffect.Run<>(_ -> callback.run()));
     }
 
     /**

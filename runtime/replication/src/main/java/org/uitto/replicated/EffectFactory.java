@@ -49,7 +49,7 @@ public class EffectFactory<Event, State> {
      * was still the leader after the command arrived, and everything that the handler saw is committed.
      */
     public <R> Effect<Event, State> reply(ActorRef<? super R> replyTo, R message) {
-        return none.thenReply(replyTo, state -> message);
+        return none.thenReply(replyTo, _ -> message);
     }
 
     /** Persists nothing and deliberately sends no reply. */

@@ -35,7 +35,7 @@ public final class EventHandlerBuilder<State, Event> implements EventHandler<Sta
 
     /** Cases for every state. */
     public ForState<State, State, Event> forAnyState() {
-        return new ForState<>(this, state -> true);
+        return new ForState<>(this, _ -> true);
     }
 
     /** Cases for the states that {@code predicate} accepts. */
@@ -98,22 +98,22 @@ public final class EventHandlerBuilder<State, Event> implements EventHandler<Sta
 
         @Override
         public <E extends Event> ForState<S, State, Event> onEvent(Class<E> type, Function<E, State> handler) {
-            return onEvent(type, (s, event) -> handler.apply(event));
+            return onEvent(type, (_, event) -> handler.apply(event));
         }
 
         @Override
         public <E extends Event> ForState<S, State, Event> onEvent(Class<E> type, Supplier<State> handler) {
-            return onEvent(type, (s, event) -> handler.get());
+            return onEvent(type, (_, _) -> handler.get());
         }
 
         @Override
         public EventHandlerBuilder<State, Event> onAnyEvent(BiFunction<S, Event, State> handler) {
-            return on(event -> true, handler).builder;
+            return on(_ -> true, handler).builder;
         }
 
         @Override
         public EventHandlerBuilder<State, Event> onAnyEvent(Function<Event, State> handler) {
-            return onAnyEvent((s, event) -> handler.apply(event));
+            return onAnyEvent((_, event) -> handler.apply(event));
         }
 
         /**
@@ -145,7 +145,7 @@ public final class EventHandlerBuilder<State, Event> implements EventHandler<Sta
 
         /** Like the overload for a {@code BiFunction}; see {@link StateAndMessageFunction}. */
         public EventHandlerBuilder<State, Event> onAnyEvent(StateAndMessageFunction<S, Event, State> handler) {
-            return on(event -> true, handler).builder;
+            return on(_ -> true, handler).builder;
         }
 
         @SuppressWarnings("unchecked") // The state predicate accepts only instances of S.

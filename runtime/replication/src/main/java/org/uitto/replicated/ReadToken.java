@@ -54,14 +54,14 @@ public record ReadToken(long index, List<Long> others, List<Integer> histories)
     /** Combines the tokens of several replicated actors, in the given order. */
     public static ReadToken ofAll(List<ReadToken> tokens) {
         return new ReadToken(
-                tokens.get(0).index(),
+                tokens.getFirst().index(),
                 tokens.stream().skip(1).map(ReadToken::index).toList(),
                 tokens.stream().map(ReadToken::history).toList());
     }
 
     /** Returns the id of the history that {@link #index()} belongs to, or {@link Lineage#NO_ID}. */
     public int history() {
-        return histories.isEmpty() ? Lineage.NO_ID : histories.get(0);
+        return histories.isEmpty() ? Lineage.NO_ID : histories.getFirst();
     }
 
     /**
@@ -93,7 +93,7 @@ public record ReadToken(long index, List<Long> others, List<Integer> histories)
                 indexes.add(Long.valueOf(number));
             }
         }
-        return new ReadToken(indexes.get(0), indexes.subList(1, indexes.size()), histories);
+        return new ReadToken(indexes.getFirst(), indexes.subList(1, indexes.size()), histories);
     }
 
     @Override

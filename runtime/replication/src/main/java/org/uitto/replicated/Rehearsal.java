@@ -62,7 +62,7 @@ public final class Rehearsal<Command, Event, State> {
             if (replies.isEmpty()) {
                 throw new IllegalStateException("The command produced no reply; its events are " + events);
             }
-            return replies.get(0).message();
+            return replies.getFirst().message();
         }
     }
 

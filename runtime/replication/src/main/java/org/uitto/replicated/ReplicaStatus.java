@@ -160,7 +160,7 @@ public record ReplicaStatus(
             String[] key = parts.isEmpty()
                     ? new String[] {group.group().value(), failure.entityId()}
                     : failure.entityId().split("\\|", 2);
-            byGroup.computeIfAbsent(key[0], first -> new ArrayList<>())
+            byGroup.computeIfAbsent(key[0], _ -> new ArrayList<>())
                     .add(new FailedEntities.Failure(key[key.length - 1], failure.event(), failure.error()));
         }
         return byGroup;

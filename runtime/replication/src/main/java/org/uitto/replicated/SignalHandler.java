@@ -16,7 +16,7 @@ public final class SignalHandler<State> {
     private final BiPredicate<State, Signal> condition;
 
     private SignalHandler(List<Case<State>> cases) {
-        this(cases, (state, signal) -> true);
+        this(cases, (_, _) -> true);
     }
 
     private SignalHandler(List<Case<State>> cases, BiPredicate<State, Signal> condition) {

@@ -29,9 +29,7 @@ public final class SignalHandlerBuilder<State> extends SignalHandler.Builder<Sta
     public <S extends Signal> SignalHandlerBuilder<State> onSignal(Class<S> signal, BiConsumer<State, S> handler) {
         for (Signal recovered : RECOVERY_SIGNALS) {
             if (signal.isInstance(recovered)) {
-                add(
-                        ReplicaSignal.RecoveryCompleted.class,
-                        (state, received) -> handler.accept(state, signal.cast(recovered)));
+                add(ReplicaSignal.RecoveryCompleted.class, (state, _) -> handler.accept(state, signal.cast(recovered)));
                 Stream.of(PostStop.class, Terminated.class)
                         .filter(signal::isAssignableFrom)
                         .forEach(type -> add(type, (state, received) -> handler.accept(state, signal.cast(received))));

@@ -78,13 +78,13 @@ class FromEventSourcedTest {
         }
 
         private Effect<Event, State> open(Open command) {
-            return Effect().persist(Opened.INSTANCE).thenReply(command.replyTo(), account -> StatusReply.ack());
+            return Effect().persist(Opened.INSTANCE).thenReply(command.replyTo(), _ -> StatusReply.ack());
         }
 
         private Effect<Event, State> change(OpenAccount account, Deposit command) {
             return Effect()
                     .persist(new Deposited(command.amount()))
-                    .thenReply(command.replyTo(), after -> StatusReply.ack());
+                    .thenReply(command.replyTo(), _ -> StatusReply.ack());
         }
 
         private Effect<Event, State> change(OpenAccount account, Withdraw command) {
@@ -92,11 +92,11 @@ class FromEventSourcedTest {
                     ? Effect().reply(command.replyTo(), StatusReply.error("not enough money"))
                     : Effect()
                             .persist(new Withdrawn(command.amount()))
-                            .thenReply(command.replyTo(), after -> StatusReply.ack());
+                            .thenReply(command.replyTo(), _ -> StatusReply.ack());
         }
 
         private Effect<Event, State> close(OpenAccount account, Close command) {
-            return Effect().persist(new Closed()).thenReply(command.replyTo(), after -> StatusReply.ack());
+            return Effect().persist(new Closed()).thenReply(command.replyTo(), _ -> StatusReply.ack());
         }
 
         @Override
@@ -108,7 +108,7 @@ class FromEventSourcedTest {
             builder.forStateType(OpenAccount.class)
                     .onEvent(Deposited.class, OpenAccount::with)
                     .onEvent(Withdrawn.class, OpenAccount::with)
-                    .onEvent(Closed.class, closed -> new ClosedAccount());
+                    .onEvent(Closed.class, _ -> new ClosedAccount());
 
             return builder.build();
         }
@@ -132,7 +132,7 @@ class FromEventSourcedTest {
         private CommandHandlerBuilder.ForState<Command, String, Optional<String>, Optional<String>> written() {
             return newCommandHandlerBuilder()
                     .forState(Optional::isPresent)
-                    .onCommand(Append.class, (text, more) -> Effect().persist(more.text()))
+                    .onCommand(Append.class, (_, more) -> Effect().persist(more.text()))
                     .onCommand(Read.class, (text, read) -> Effect().reply(read.replyTo(), text.get()));
         }
 
@@ -145,8 +145,7 @@ class FromEventSourcedTest {
         public CommandHandler<Command, String, Optional<String>> commandHandler() {
             return blank.orElse(written())
                     .onCommand(
-                            command -> command instanceof Write,
-                            command -> Effect().unhandled())
+                            command -> command instanceof Write, _ -> Effect().unhandled())
                     .build();
         }
 
@@ -215,7 +214,7 @@ class FromEventSourcedTest {
 
         @Override
         protected EventHandler<Integer, Integer> eventHandler() {
-            return (state, next) -> next;
+            return (_, next) -> next;
         }
     }
 
@@ -286,7 +285,7 @@ class FromEventSourcedTest {
         EffectFactory<String, Number> effects = new EffectFactory<>();
         var any = builder.forNonNullState().onCommand(String.class, () -> effects.persist("any"));
         var small = builder.forState(Integer.class, number -> number < 10)
-                .onCommand("x"::equals, (number, command) -> effects.persist("small " + number));
+                .onCommand("x"::equals, (number, _) -> effects.persist("small " + number));
 
         assertEquals(List.of("any"), builder.build().apply(1, "x").events(), "the first matching case wins");
         CommandHandler<String, String, Number> both = small.orElse(any).build();
@@ -312,7 +311,7 @@ class FromEventSourcedTest {
         assertEquals(List.of(2, 1L, 1), seen);
         assertThrows(
                 ClassCastException.class,
-                () -> ((PostCommitSideEffect.Run<Number>) steps.get(0))
+                () -> ((PostCommitSideEffect.Run<Number>) steps.getFirst())
                         .callback()
                         .accept(1.0));
     }

@@ -15,7 +15,7 @@ class HandlersNamedApplyTest {
 
         @Override
         protected CommandHandler<Number, Number, Long> commandHandler() {
-            return (state, command) -> Effect().persist(command);
+            return (_, command) -> Effect().persist(command);
         }
 
         @Override
@@ -52,7 +52,7 @@ class HandlersNamedApplyTest {
 
         @Override
         protected EventHandler<Long, Number> eventHandler() {
-            return (state, event) -> event.longValue();
+            return (_, event) -> event.longValue();
         }
 
         private Effect<Number, Long> apply(Long state, Number command) {

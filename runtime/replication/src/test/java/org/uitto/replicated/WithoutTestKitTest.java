@@ -16,12 +16,12 @@ class WithoutTestKitTest {
 
         @Override
         protected CommandHandler<String, String, String> commandHandler() {
-            return (state, command) -> Effect().persist(command);
+            return (_, command) -> Effect().persist(command);
         }
 
         @Override
         protected EventHandler<String, String> eventHandler() {
-            return (state, event) -> event;
+            return (_, event) -> event;
         }
     }
 

@@ -40,7 +40,7 @@ final class NodeAvailability extends ApplicationAvailabilityBean {
                 && check.get()
                         .toCompletableFuture()
                         .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                        .exceptionally(failure -> false)
+                        .exceptionally(_ -> false)
                         .join();
     }
 }

@@ -54,7 +54,7 @@ final class SettingTree {
         if (words.isEmpty() && isBlock && property.value().toString().matches("(\\{})?")) {
             return true; // A heading without entries, as in a profile whose lines are commented out.
         }
-        boolean isIndexed = !words.isEmpty() && isIndex(words.get(0), property);
+        boolean isIndexed = !words.isEmpty() && isIndex(words.getFirst(), property);
         boolean continuesList = isList && latest != null && latest.source().equals(property.source());
         if (words.isEmpty() || (isIndexed && !continuesList)) {
             children.clear();
@@ -91,7 +91,7 @@ final class SettingTree {
     }
 
     private @Nullable Key keyOf(List<String> words, Property property) {
-        String first = words.get(0);
+        String first = words.getFirst();
         if (first.startsWith("[") || isIndex(first, property)) {
             return new Key(first.replaceAll("^\\[|]$", ""), 1);
         } else if (isMap() && !property.isVariable()) {
@@ -116,7 +116,7 @@ final class SettingTree {
             latest = property;
             throw refused("a variable's name cannot show the case of a key. Set the whole map, as Name=value.");
         } else if (isMap() || (path.startsWith("uitto") && !property.isOfTheProcess())) {
-            return spellings.get(0); // SettingsReview refuses it, unless its block is open.
+            return spellings.getFirst(); // SettingsReview refuses it, unless its block is open.
         }
         // Pekko accepts settings without a default, so only a similar name shows that an unknown one is mistyped.
         for (Key spelling : spellings) {
@@ -125,7 +125,7 @@ final class SettingTree {
                         + "): there is no such setting. Did you mean " + path + "." + name + "?");
             });
         }
-        return property.isOfTheProcess() ? null : spellings.get(0);
+        return property.isOfTheProcess() ? null : spellings.getFirst();
     }
 
     private static String relaxed(String name) {
@@ -196,7 +196,7 @@ final class SettingTree {
         try {
             Duration duration = Duration.parse(text);
             return duration.toNanosPart() % 1_000_000 == 0 ? duration.toMillis() + " ms" : duration.toNanos() + " ns";
-        } catch (DateTimeParseException | ArithmeticException e) {
+        } catch (DateTimeParseException | ArithmeticException _) {
             throw refused("\"" + text + "\" is not a duration. Write a value such as 10s or PT10S.");
         }
     }

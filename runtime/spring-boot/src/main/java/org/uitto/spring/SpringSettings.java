@@ -92,7 +92,7 @@ final class SpringSettings {
         if (!isOfTheStarter
                 && !(isVariable && isServiceLink(source, name))
                 && words.size() > 1
-                && ROOTS.contains(words.get(0).toLowerCase(Locale.ROOT))) {
+                && ROOTS.contains(words.getFirst().toLowerCase(Locale.ROOT))) {
             Object origin = isVariable ? "the environment variable " + name : OriginLookup.getOrigin(source, name);
             Object value = Objects.requireNonNullElse(source.getProperty(name), "");
             tree.put(words, new Property(source, isVariable, value, Objects.toString(origin, source.getName())));

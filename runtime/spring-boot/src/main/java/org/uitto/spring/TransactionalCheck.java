@@ -62,7 +62,7 @@ record TransactionalCheck(ListableBeanFactory beans) implements SmartInitializin
                     && (isAnnotated(type)
                             || Stream.of(ReflectionUtils.getAllDeclaredMethods(type))
                                     .anyMatch(TransactionalCheck::isAnnotated));
-        } catch (LinkageError | IllegalStateException e) {
+        } catch (LinkageError | IllegalStateException _) {
             return false; // The bean of a library may name classes that are absent.
         }
     }

@@ -55,7 +55,7 @@ class CounterApplication {
 
         @Override
         protected CommandHandler<Add, Integer, Integer> commandHandler() {
-            return (total, add) -> switch (add.amount()) {
+            return (_, add) -> switch (add.amount()) {
                 case 0 -> Effect().reply(add.replyTo(), StatusReply.error("Nothing to add"));
                 case -1 -> throw new IllegalStateException("secret");
                 case -2 -> Effect().none();
@@ -75,7 +75,7 @@ class CounterApplication {
 
     @Bean
     static Entity<Add, ?> counters() {
-        return Entity.of(KEY, context -> new Counter());
+        return Entity.of(KEY, _ -> new Counter());
     }
 
     @Bean

@@ -55,13 +55,13 @@ class SpringSettingsTest {
     private static PropertySource<?> yaml(String text) throws IOException {
         return new YamlPropertySourceLoader()
                 .load("yaml", new ByteArrayResource(text.getBytes(UTF_8), "application.yaml"))
-                .get(0);
+                .getFirst();
     }
 
     private static PropertySource<?> properties(String text) throws IOException {
         return new PropertiesPropertySourceLoader()
                 .load("properties", new ByteArrayResource(text.getBytes(UTF_8), "application.properties"))
-                .get(0);
+                .getFirst();
     }
 
     private static PropertySource<?> variables(String... assignments) {

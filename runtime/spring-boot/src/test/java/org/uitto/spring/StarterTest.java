@@ -61,7 +61,7 @@ class StarterTest {
         assertEquals("200 5", post("/counters/a?amount=3&key=2"));
 
         assertEquals("uitto", context.getBean(ActorSystem.class).name());
-        assertEquals("empty", context.getBean(Transactions.class).run(tx -> "empty"));
+        assertEquals("empty", context.getBean(Transactions.class).run(_ -> "empty"));
         assertEquals("empty", context.getBean(BlockingTransactions.class).call(new Constant("empty")));
         assertFalse(Files.exists(Path.of("target/production")));
     }

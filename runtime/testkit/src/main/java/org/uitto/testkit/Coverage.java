@@ -111,19 +111,19 @@ public final class Coverage {
     }
 
     private Map<String, Long> of(Kind kind) {
-        return counts.computeIfAbsent(kind, missing -> new HashMap<>());
+        return counts.computeIfAbsent(kind, _ -> new HashMap<>());
     }
 
     /** The cache key of a name, which is looked up millions of times and built once. */
     private record NameKey(Kind kind, String first, String second, Term term) {}
 
     public static String rule(String role, String rule) {
-        return NAMES.computeIfAbsent(new NameKey(Kind.RULE, role, rule, Term.SAME), missing -> role + "." + rule);
+        return NAMES.computeIfAbsent(new NameKey(Kind.RULE, role, rule, Term.SAME), _ -> role + "." + rule);
     }
 
     public static String message(String role, String message, Term term) {
         return NAMES.computeIfAbsent(
-                new NameKey(Kind.MESSAGE, role, message, term), missing -> role + " " + message + " " + term.words);
+                new NameKey(Kind.MESSAGE, role, message, term), _ -> role + " " + message + " " + term.words);
     }
 
     public static String change(String before, String after) {

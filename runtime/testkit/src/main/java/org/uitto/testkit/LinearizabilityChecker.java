@@ -54,7 +54,7 @@ public final class LinearizabilityChecker<S, I, R> {
         Map<Object, List<Operation<I, R>>> parts = new LinkedHashMap<>();
         for (Operation<I, R> operation : history) {
             if (matters(operation)) {
-                parts.computeIfAbsent(model.part(operation.input()), missing -> new ArrayList<>())
+                parts.computeIfAbsent(model.part(operation.input()), _ -> new ArrayList<>())
                         .add(operation);
             }
         }

@@ -141,7 +141,7 @@ final class LinearizationSearch<S, I, R> {
     }
 
     private int backtrack() {
-        Choice<S> last = path.remove(path.size() - 1);
+        Choice<S> last = path.removeLast();
         done.clear(last.operation());
         state = last.before();
         firstOpen = last.firstOpenBefore();

@@ -17,7 +17,7 @@ public final class Models {
      * whose replies depend on the clock or on randomness need a custom model instead.
      */
     public static <Command> SequentialSemantics<Command> sequential() {
-        return sequential(command -> "");
+        return sequential(_ -> "");
     }
 
     /**
@@ -110,7 +110,7 @@ public final class Models {
             ReplicatedBehaviorTestKit.Outcome<Event, State> outcome;
             try {
                 outcome = rehearsal.handle(state, sent.command());
-            } catch (RuntimeException e) {
+            } catch (RuntimeException _) {
                 return new Step<>(state, SequentialSemantics.Reply.none(values)); // A rejected command has no reply.
             }
             return new Step<>(

@@ -33,7 +33,7 @@ public final class QueueModel implements SequentialModel<List<String>, QueueMode
         }
         return state.isEmpty()
                 ? new Step<>(state, EMPTY)
-                : new Step<>(List.copyOf(state.subList(1, state.size())), state.get(0));
+                : new Step<>(List.copyOf(state.subList(1, state.size())), state.getFirst());
     }
 
     @Override

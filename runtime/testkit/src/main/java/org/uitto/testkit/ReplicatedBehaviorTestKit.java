@@ -94,7 +94,7 @@ public final class ReplicatedBehaviorTestKit<Command, Event, State> {
             if (replies.isEmpty()) {
                 throw new IllegalStateException("The command produced no reply; its events are " + events);
             }
-            return replies.get(0).message();
+            return replies.getFirst().message();
         }
     }
 

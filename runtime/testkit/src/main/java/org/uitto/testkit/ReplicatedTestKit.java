@@ -73,7 +73,7 @@ public final class ReplicatedTestKit<Command, Event, State> {
      */
     public static <Command, Event, State> ReplicatedTestKit<Command, Event, State> of(
             String name, Supplier<? extends ReplicatedBehavior<Command, Event, State>> factory) {
-        return in(name, system -> factory.get());
+        return in(name, _ -> factory.get());
     }
 
     /**

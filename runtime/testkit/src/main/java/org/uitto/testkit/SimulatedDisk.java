@@ -267,7 +267,7 @@ public final class SimulatedDisk {
     }
 
     public SimulatedJournalEvents events(String persistenceId) {
-        return stored.computeIfAbsent(persistenceId, missing -> new SimulatedJournalEvents());
+        return stored.computeIfAbsent(persistenceId, _ -> new SimulatedJournalEvents());
     }
 
     /** Queues a request. */

@@ -27,7 +27,7 @@ public final class SimulatedNetwork {
     private final Set<NodeId> isolated = new TreeSet<>();
     private final Map<MessageFate, Long> counts = new EnumMap<>(MessageFate.class);
     private NetworkConditions conditions = NetworkConditions.calm();
-    private BiConsumer<NodeId, Object> beforeEach = (from, message) -> {};
+    private BiConsumer<NodeId, Object> beforeEach = (_, _) -> {};
 
     SimulatedNetwork(World world) {
         this.world = world;
@@ -205,7 +205,7 @@ public final class SimulatedNetwork {
     }
 
     private LinkState state(Link link) {
-        return links.computeIfAbsent(link, missing -> new LinkState());
+        return links.computeIfAbsent(link, _ -> new LinkState());
     }
 
     private void tally(MessageFate fate) {

@@ -30,7 +30,7 @@ public abstract class Simulations {
     private static Class<?> implementation() throws ClassNotFoundException {
         try {
             return Class.forName("org.uitto.laboratory.simulate.LabSimulations");
-        } catch (ClassNotFoundException e) {
+        } catch (ClassNotFoundException _) {
             return Class.forName("org.uitto.testkit.internal.DefaultSimulations");
         }
     }

@@ -105,7 +105,7 @@ public final class Story {
 
     private void add(Step step) {
         if (steps.size() == MAX_STEPS) {
-            steps.remove(0);
+            steps.removeFirst();
             leftOut++;
         }
         steps.add(step);

@@ -62,7 +62,7 @@ class BackupMonthTest {
             backups.run(Duration.between(backups.now(), end));
 
             List<RestorePoint> points = backups.store.points();
-            assertTrue(backups.settings.expiryOf(points.get(0).time()).isAfter(backups.now()));
+            assertTrue(backups.settings.expiryOf(points.getFirst().time()).isAfter(backups.now()));
             for (int at = 0; at < points.size(); at += points.size() / 3) {
                 backups.assertRestores(points.get(at), "Order");
             }
@@ -81,7 +81,7 @@ class BackupMonthTest {
             assertEquals(0, backups.store.countObjectsWith(secret));
             assertTrue(backups.store
                     .points()
-                    .get(0)
+                    .getFirst()
                     .time()
                     .isBefore(backups.now()
                             .minus(backups.settings.retention())

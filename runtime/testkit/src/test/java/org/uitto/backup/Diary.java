@@ -27,7 +27,7 @@ final class Diary extends ReplicatedBehavior<Diary.Write, Diary.Written, Diary.S
     record Summary(int count, String last) implements KryoSerializable {}
 
     static Entity<Write, ?> entity(String type) {
-        return Entity.of(EntityTypeKey.create(Write.class, type), context -> new Diary());
+        return Entity.of(EntityTypeKey.create(Write.class, type), _ -> new Diary());
     }
 
     @Override

@@ -98,7 +98,7 @@ final class DiaryCluster extends SimulatedCluster {
     }
 
     SimulatedEntityType<Diary.Write> type(String name) {
-        return types.computeIfAbsent(name, added -> new SimulatedEntityType<>(client, Diary.entity(name)));
+        return types.computeIfAbsent(name, _ -> new SimulatedEntityType<>(client, Diary.entity(name)));
     }
 
     CompletionStage<Diary.Summary> write(String type, String id, String line) {
@@ -108,8 +108,9 @@ final class DiaryCluster extends SimulatedCluster {
     /** Returns the events of each entity on the first node, after comparing them with its state. */
     Map<String, List<String>> linesOf(String type) {
         GroupId group = new GroupId(SliceOwners.firstGroupOf(type));
-        ActorRef<ReplicaInput> replica =
-                replicaOf(nodes().get(0), group).flatMap(ObservedReplica::ref).orElseThrow();
+        ActorRef<ReplicaInput> replica = replicaOf(nodes().getFirst(), group)
+                .flatMap(ObservedReplica::ref)
+                .orElseThrow();
         long last = platform.join(client.operations().backups().cluster().committedIndex(group));
         Map<String, List<String>> lines = new TreeMap<>();
         for (long next = 1; next <= last; ) {
@@ -120,15 +121,15 @@ final class DiaryCluster extends SimulatedCluster {
             for (EventReader.Persisted command : new EventReader(actors).read(page, index)) {
                 for (Object event : command.events()) {
                     if (event instanceof EntityEvent.Happened happened) {
-                        lines.computeIfAbsent(happened.entityId(), added -> new ArrayList<>())
+                        lines.computeIfAbsent(happened.entityId(), _ -> new ArrayList<>())
                                 .add(((Diary.Written) happened.event()).line());
                     }
                 }
             }
             next = page.lastIndex() + 1;
         }
-        lines.forEach((id, own) -> assertEquals(
-                new Diary.Summary(own.size(), own.get(own.size() - 1)), platform.join(write(type, id, ""))));
+        lines.forEach((id, own) ->
+                assertEquals(new Diary.Summary(own.size(), own.getLast()), platform.join(write(type, id, ""))));
         assertEquals(lines.size(), platform.join(type(type).count(TIMEOUT)));
         return lines;
     }

@@ -50,7 +50,7 @@ class ExpiryQueryTest {
         world.after(timeout, () -> reply.completeExceptionally(new TimeoutException()));
         world.after(makesPoint ? pointDuration : Duration.ZERO, () -> {
             if (world.node(node).isUp()) {
-                reply.complete(Optional.of(report).filter(any -> agents.contains(node)));
+                reply.complete(Optional.of(report).filter(_ -> agents.contains(node)));
             }
         });
         return reply;
@@ -63,7 +63,7 @@ class ExpiryQueryTest {
         BackupCluster scripted = (BackupCluster) Proxy.newProxyInstance(
                 BackupCluster.class.getClassLoader(),
                 new Class<?>[] {BackupCluster.class},
-                (proxy, method, arguments) -> switch (method.getName()) {
+                (_, method, arguments) -> switch (method.getName()) {
                     case "report" -> reply((String) arguments[0], (Duration) arguments[1], false);
                     case "requestPoint" -> reply((String) arguments[0], (Duration) arguments[1], true);
                     default -> method.invoke(real, arguments);

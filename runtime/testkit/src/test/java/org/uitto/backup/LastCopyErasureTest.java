@@ -35,7 +35,7 @@ class LastCopyErasureTest {
     }
 
     private static RestorePoint write(ScheduledBackups backups, int count) {
-        IntStream.range(0, count).forEach(i -> backups.write("Coupon", "e", 1_000));
+        IntStream.range(0, count).forEach(_ -> backups.write("Coupon", "e", 1_000));
         return backups.awaitPoint();
     }
 

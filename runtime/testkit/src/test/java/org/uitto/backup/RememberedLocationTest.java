@@ -62,7 +62,7 @@ class RememberedLocationTest {
 
         BackupStatus status = backups.status();
         assertEquals(1, status.problems().size(), status::toString);
-        assertTrue(status.problems().get(0).contains("lacks the cluster's restore point"), status::toString);
+        assertTrue(status.problems().getFirst().contains("lacks the cluster's restore point"), status::toString);
         assertEquals(uploadedBytes, backups.store.uploadedBytes);
     }
 
@@ -138,7 +138,7 @@ class RememberedLocationTest {
 
         List<String> problems = backups.status().problems();
         assertEquals(1, problems.size(), problems::toString);
-        assertTrue(problems.get(0).contains("belongs to another cluster"), problems::toString);
+        assertTrue(problems.getFirst().contains("belongs to another cluster"), problems::toString);
         assertEquals(
                 lost.isEmpty() ? 0 : count,
                 RestorePoint.among(backups.store.list("").keySet()).size());

@@ -148,7 +148,7 @@ final class ScheduledBackups implements BackupHost, BackupHost.Lease {
     /** Returns a text that occurs only in this line. */
     String write(String type, String id, int lengthBytes) {
         String marker = submit(type, id, lengthBytes);
-        cluster.platform.join(changes.get(changes.size() - 1).end());
+        cluster.platform.join(changes.getLast().end());
         return marker;
     }
 
@@ -165,7 +165,7 @@ final class ScheduledBackups implements BackupHost, BackupHost.Lease {
                 id,
                 line,
                 now(),
-                CompletionStageConverter.direct(reply).thenApply(done -> now()).toCompletableFuture()));
+                CompletionStageConverter.direct(reply).thenApply(_ -> now()).toCompletableFuture()));
     }
 
     /** Waits until the entity has left the disks. */
@@ -176,7 +176,7 @@ final class ScheduledBackups implements BackupHost, BackupHost.Lease {
     void erase(String type, String id, Runnable afterCommit) {
         SimulatedEntityType<?> entities = cluster.type(type);
         record(type, id, "", entities.erasure().erase(entities.typeKey(), id, DiaryCluster.TIMEOUT));
-        cluster.platform.join(changes.get(changes.size() - 1).end());
+        cluster.platform.join(changes.getLast().end());
         afterCommit.run();
         assertTrue(cluster.platform
                 .join(entities.erasure().awaitCompletion(entities.typeKey(), id, DiaryCluster.TIMEOUT))
@@ -231,7 +231,7 @@ final class ScheduledBackups implements BackupHost, BackupHost.Lease {
                 } else if (change.line().isEmpty()) {
                     expected.remove(change.id());
                 } else {
-                    expected.computeIfAbsent(change.id(), added -> new ArrayList<>())
+                    expected.computeIfAbsent(change.id(), _ -> new ArrayList<>())
                             .add(change.line());
                 }
             }

@@ -42,9 +42,9 @@ class ScheduledBackupsTest {
     /** Writes lines, of which 100 are more than a log holds, and returns the first. */
     private static String write(ScheduledBackups backups, String type, int count) {
         return IntStream.range(0, count)
-                .mapToObj(i -> backups.write(type, "e", 1_000))
+                .mapToObj(_ -> backups.write(type, "e", 1_000))
                 .toList()
-                .get(0);
+                .getFirst();
     }
 
     @Test
@@ -101,7 +101,7 @@ class ScheduledBackupsTest {
         backups.awaitPoint();
         Runnable toCommonPrefix = backups.snapshotVolume();
         restartWith(toCommonPrefix, backups);
-        IntStream.range(0, newCount).forEach(i -> backups.write("Order", "kept", 1_000));
+        IntStream.range(0, newCount).forEach(_ -> backups.write("Order", "kept", 1_000));
         Runnable toEarlierLog = backups.snapshotVolume();
         restartWith(toCommonPrefix, backups);
         write(backups, "Order", lostCount);
@@ -123,7 +123,7 @@ class ScheduledBackupsTest {
         ScheduledBackups backups = start(1, "", "Order");
         String marker = write(backups, "Order", 100);
         backups.awaitPoint();
-        IntStream.range(0, 5).forEach(i -> backups.write("Order", "victim", 10));
+        IntStream.range(0, 5).forEach(_ -> backups.write("Order", "victim", 10));
         backups.awaitPoint();
 
         backups.erase("Order", "victim");
@@ -233,8 +233,7 @@ class ScheduledBackupsTest {
         }
         RestorePoint base = backups.store.newest();
         BackupChain chain = backups.download(base);
-        BackupSummary.Contents contents =
-                BackupSummary.contentsOf(chain.files().get(chain.files().size() - 1));
+        BackupSummary.Contents contents = BackupSummary.contentsOf(chain.files().getLast());
         PointPlan plan = new PointPlan(
                 Optional.of(new BackupLabel.Before(contents.summary().label().id(), base.name())),
                 Optional.of(contents),
@@ -258,7 +257,7 @@ class ScheduledBackupsTest {
 
         RestorePoint point = new RestorePoint(base.sequence() + 1, 1, backups.now(), Duration.ZERO, Files.size(file));
         assertTrue(
-                result.contents().summary().groups().get(0).snapshotBytes() > 0 && point.bytes() < 10_000,
+                result.contents().summary().groups().getFirst().snapshotBytes() > 0 && point.bytes() < 10_000,
                 result::toString);
         backups.store.create(point.name(), file);
         write(backups, "Order", 100);
@@ -416,8 +415,8 @@ class ScheduledBackupsTest {
 
         backups.run(Duration.ofMinutes(40));
 
-        assertEquals(full.get(full.size() - 2), backups.store.points().get(0));
-        backups.assertRestores(backups.store.points().get(0), "Order");
+        assertEquals(full.get(full.size() - 2), backups.store.points().getFirst());
+        backups.assertRestores(backups.store.points().getFirst(), "Order");
     }
 
     @ParameterizedTest
@@ -438,7 +437,7 @@ class ScheduledBackupsTest {
         long sequence = backups.store.newest().sequence();
         backups.run(Duration.between(backups.now(), backups.status().expiry()));
 
-        assertTrue(backups.store.points().get(0).sequence() > sequence);
+        assertTrue(backups.store.points().getFirst().sequence() > sequence);
     }
 
     @Test
@@ -453,8 +452,8 @@ class ScheduledBackupsTest {
 
         backups.run(Duration.ofMinutes(8));
 
-        assertEquals(Optional.empty(), seen.get(0).node());
-        assertTrue(seen.get(0).errors().toString().contains("no progress for 300 s"), seen::toString);
+        assertEquals(Optional.empty(), seen.getFirst().node());
+        assertTrue(seen.getFirst().errors().toString().contains("no progress for 300 s"), seen::toString);
         backups.awaitPoint();
         assertEquals(List.of(), backups.status().errors());
     }

@@ -44,7 +44,7 @@ class DeferredErasureSimulationTest {
         cluster.restart(CLIENT);
         cluster.restartAll();
         List<String> erased = new ArrayList<>();
-        NodeId faulty = cluster.nodes().get(0);
+        NodeId faulty = cluster.nodes().getFirst();
         for (int step = 0; step < STEPS; step++) {
             String id = "id" + step;
             cluster.write(List.of(id), secretOf(id) + ".");

@@ -96,7 +96,7 @@ class EntityFailuresTest {
             Host next = new Host(fault);
             String manifest = Integer.toString(KryoCodec.get(KIT.system()).idOf(state));
             next.state = next.machine.restore(snapshots.read(
-                    manifest, new ByteArrayInputStream(bytes.toByteArray()), bytes.size(), shapes, omission -> {}));
+                    manifest, new ByteArrayInputStream(bytes.toByteArray()), bytes.size(), shapes, _ -> {}));
             return next;
         }
 
@@ -242,9 +242,7 @@ class EntityFailuresTest {
                 .config(Notebook.REGISTRATIONS)
                 .clients(1)
                 .commands(
-                        3,
-                        (random, replyTo) ->
-                                new ShardingEnvelope<>(VICTIM, new Notebook.Write("one", replyTo.narrow())))
+                        3, (_, replyTo) -> new ShardingEnvelope<>(VICTIM, new Notebook.Write("one", replyTo.narrow())))
                 .seeds(1, 1);
 
         Throwable failure = assertThrows(AssertionError.class, () -> kit.check(Models.none()));

@@ -132,7 +132,7 @@ class EntitySimulationTest {
         AtomicInteger made = new AtomicInteger();
         ReplicatedTestKit.in("purses", system -> {
                     int wanted = 1 + made.getAndIncrement() % 5;
-                    return Purse.entity().host(system, new EntityHostParameters(null, wanted, part -> {}));
+                    return Purse.entity().host(system, new EntityHostParameters(null, wanted, _ -> {}));
                 })
                 .config(Purse.REGISTRATIONS)
                 .script(run -> {

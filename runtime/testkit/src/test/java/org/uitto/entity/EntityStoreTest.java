@@ -139,7 +139,7 @@ class EntityStoreTest {
         assertEquals(IDS.size(), cluster.statusOf(node).failedEntities().count());
         assertEquals(
                 Notebook.Written.class.getName(),
-                cluster.statusOf(node).failedEntities().named().get(0).event());
+                cluster.statusOf(node).failedEntities().named().getFirst().event());
 
         cluster.faults.clear();
         cluster.restart(node);
@@ -245,7 +245,7 @@ class EntityStoreTest {
         cluster.world().runFor(Duration.ofMillis(300));
         cluster.diverging = null;
 
-        assertTrue(IntStream.range(0, 300).anyMatch(i -> {
+        assertTrue(IntStream.range(0, 300).anyMatch(_ -> {
             cluster.world().runFor(Duration.ofMillis(100));
             return cluster.show("id").equals("right")
                     && cluster.showOn(node, "id").equals("right");
@@ -270,7 +270,7 @@ class EntityStoreTest {
             }
             assertEquals(
                     chance == 1 && version == ProtocolVersion.FOURTH,
-                    !cluster.filesOf(cluster.nodes().get(0)).isEmpty());
+                    !cluster.filesOf(cluster.nodes().getFirst()).isEmpty());
         }
     }
 

@@ -80,7 +80,7 @@ final class ErasureSimulation {
                 NODES,
                 settings(),
                 random.chance(0.5) ? random.between(300, 2_000) : Long.MAX_VALUE,
-                node -> RoleObserver.NONE);
+                _ -> RoleObserver.NONE);
         system = cluster.system().system();
 
         cluster.settings()
@@ -133,12 +133,12 @@ final class ErasureSimulation {
         }
         cluster.start(
                 node,
-                () -> Entity.of(Notebook.KEY, context -> new Notebook("", Notebook.Fault.NONE, system.ignoreRef()))
+                () -> Entity.of(Notebook.KEY, _ -> new Notebook("", Notebook.Fault.NONE, system.ignoreRef()))
                         .hostBehavior(system));
     }
 
     private void upgrade() {
-        while (status(NODES.get(0)).group().configuration().version() < 3) {
+        while (status(NODES.getFirst()).group().configuration().version() < 3) {
             NODES.forEach(node -> cluster.changeMembers(node, MembershipChange.NONE.agreeingOn(3), system.ignoreRef()));
             world.runFor(Duration.ofSeconds(1));
         }
@@ -181,7 +181,7 @@ final class ErasureSimulation {
     /** A line with an unknown outcome is erased, after which the entity's lines are known again. */
     private void write(String id) {
         String line = "line-" + ++lineCount + "-of-";
-        lines.computeIfAbsent(id, none -> new ArrayList<>()).add(line + id);
+        lines.computeIfAbsent(id, _ -> new ArrayList<>()).add(line + id);
         if (this.<Integer>send(replyTo -> new ShardingEnvelope<>(id, new Notebook.Write(line + id, replyTo)))
                 .isEmpty()) {
             erase(id);
@@ -193,7 +193,7 @@ final class ErasureSimulation {
                 .orElse(false)) {
             world.runFor(Duration.ofSeconds(1));
         }
-        erased.computeIfAbsent(id, none -> new ArrayList<>()).addAll(lines.getOrDefault(id, List.of()));
+        erased.computeIfAbsent(id, _ -> new ArrayList<>()).addAll(lines.getOrDefault(id, List.of()));
         lines.remove(id);
         long previous = erasureIndexes.getOrDefault(id, 0L);
         erasureIndexes.put(
@@ -262,7 +262,7 @@ final class ErasureSimulation {
             ENTITIES.forEach(id -> assertErased(node, disk, id));
             lines.values().forEach(kept -> kept.forEach(line -> assertTrue(disk.contains(marker(line)), line)));
             assertServesKeptLines(node);
-            assertEquals(status(NODES.get(0)).stateDigest(), status(node).stateDigest());
+            assertEquals(status(NODES.getFirst()).stateDigest(), status(node).stateDigest());
             assertEquals(Optional.empty(), status(node).group().trouble());
         }
     }
@@ -296,7 +296,7 @@ final class ErasureSimulation {
             for (EventReader.Persisted command : new EventReader(system).read(page, index)) {
                 for (Object event : command.events()) {
                     if (event instanceof EntityEvent.Happened happened) {
-                        served.computeIfAbsent(happened.entityId(), none -> new ArrayList<>())
+                        served.computeIfAbsent(happened.entityId(), _ -> new ArrayList<>())
                                 .add(((Notebook.Written) happened.event()).line());
                     }
                 }

@@ -94,8 +94,8 @@ class HeldStateTest {
     void endsAfterAPauseAnErasureOrACrash(boolean isOnDisk) {
         start(isOnDisk);
 
-        assertEnds("its reader has paused for 30 s", holder -> cluster.world().runFor(Duration.ofSeconds(45)));
-        assertEnds("was erased", holder -> {
+        assertEnds("its reader has paused for 30 s", _ -> cluster.world().runFor(Duration.ofSeconds(45)));
+        assertEnds("was erased", _ -> {
             cluster.join(cluster.client().erasure().erase(Notebook.KEY, "n0", TIMEOUT));
             cluster.world().runFor(Duration.ofSeconds(1));
         });
@@ -114,7 +114,7 @@ class HeldStateTest {
         }
         for (int i = 0; i < 4; i++) { // The proxy takes 100 requests at once.
             IntStream.range(0, 64)
-                    .mapToObj(each -> open(cluster.client().scan().all(Format.EXPORT)))
+                    .mapToObj(_ -> open(cluster.client().scan().all(Format.EXPORT)))
                     .toList()
                     .forEach(this::pull);
         }

@@ -53,11 +53,11 @@ class MailboxTest {
 
         @Override
         public CommandHandler<Submit, Integer, Integer> commandHandler() {
-            return (state, submit) -> {
+            return (_, submit) -> {
                 int seen = callbackCount;
                 var effect = Effect().persist(1);
                 return (submit.hasCallback() ? effect.thenRun(() -> callbackCount++) : effect)
-                        .thenReply(submit.replyTo(), after -> seen);
+                        .thenReply(submit.replyTo(), _ -> seen);
             };
         }
 
@@ -184,7 +184,7 @@ class MailboxTest {
 
             run.runFor(Duration.ofSeconds(5));
 
-            assertEquals(4, submit(run, "timed", false, 1).get(0).reply());
+            assertEquals(4, submit(run, "timed", false, 1).getFirst().reply());
         });
     }
 }

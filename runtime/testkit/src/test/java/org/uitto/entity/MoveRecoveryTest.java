@@ -39,7 +39,7 @@ class MoveRecoveryTest {
 
     private final NotebookCluster cluster = NotebookCluster.stopped(1, 4);
     private final List<NodeId> initial = cluster.nodes().subList(0, 3);
-    private final NodeId voter = cluster.nodes().get(0);
+    private final NodeId voter = cluster.nodes().getFirst();
     private final NodeId learner = cluster.nodes().get(3);
 
     @BeforeEach
@@ -156,7 +156,7 @@ class MoveRecoveryTest {
         leaveOneVoterAndALearner(FIRST);
         moveWithoutLearner(MAIN);
         lose(voter);
-        cluster.dropIf((from, message) -> from.equals(SimulatedCluster.OPERATOR)
+        cluster.dropIf((from, _) -> from.equals(SimulatedCluster.OPERATOR)
                 && cluster.leaderOf(NotebookCluster.GROUP).isPresent());
 
         assertNotEquals(RecoveryOutcome.Result.DONE, recover(FIRST, voter).result());

@@ -183,7 +183,7 @@ final class MoveSimulation {
         cluster.settle();
         newClient();
         lines.add("line" + lines.size());
-        cluster.write(IDS, lines.get(lines.size() - 1));
+        cluster.write(IDS, lines.getLast());
         IDS.forEach(id -> assertEquals(String.join(" ", lines), cluster.show(id)));
     }
 
@@ -210,8 +210,8 @@ final class MoveSimulation {
     /** Adds two nodes to all groups or, so that some log has too few voters, only to those of the type. */
     private void grow() {
         note("GROW");
-        join(spare.get(0));
-        join(spare.get(0));
+        join(spare.getFirst());
+        join(spare.getFirst());
         Set<String> ofType = new TreeSet<>(List.of(owner(), Notebook.KEY.group()));
         (random.chance(0.5) ? groups() : ofType).forEach(this::addAll);
     }
@@ -230,26 +230,26 @@ final class MoveSimulation {
     }
 
     private void replaceOldestNode() {
-        NodeId leaving = running.get(0);
+        NodeId leaving = running.getFirst();
         note(initial.contains(leaving) ? "REPLACE A FIRST MEMBER" : "REPLACE");
         join(spare.stream()
                 .filter(node -> zoneOf(node).equals(zoneOf(leaving)))
                 .findFirst()
-                .orElse(spare.get(0)));
+                .orElse(spare.getFirst()));
         if (running.stream()
                         .filter(node -> zoneOf(node).equals(zoneOf(leaving)))
                         .count()
                 > 1) {
-            cluster.join(operator().retireNodes(Set.of(leaving), TIMEOUT, LONG, progress -> {}));
+            cluster.join(operator().retireNodes(Set.of(leaving), TIMEOUT, LONG, _ -> {}));
             running.remove(leaving);
             cluster.wipe(leaving);
         } else {
-            join(spare.get(0)); // No node of its zone is left, so the cluster grows instead.
+            join(spare.getFirst()); // No node of its zone is left, so the cluster grows instead.
         }
     }
 
     private String outcomeOf(CompletionStage<?> command) {
-        return cluster.join(command.handle((done, failure) -> failure == null ? "" : failure.toString()));
+        return cluster.join(command.handle((_, failure) -> failure == null ? "" : failure.toString()));
     }
 
     private void repeatUntilDone(Supplier<CompletionStage<?>> command) {
@@ -358,8 +358,8 @@ final class MoveSimulation {
         running.forEach(this::start);
         cluster.world().runFor(Duration.ofSeconds(40));
         String shown = cluster.join(newClient()
-                .read(IDS.get(0), Consistency.linearizable(), Notebook.Show::new, TIMEOUT)
-                .exceptionally(refusal -> "refused"));
+                .read(IDS.getFirst(), Consistency.linearizable(), Notebook.Show::new, TIMEOUT)
+                .exceptionally(_ -> "refused"));
         assertEquals("refused", shown);
     }
 }

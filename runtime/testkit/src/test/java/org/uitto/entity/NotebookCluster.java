@@ -279,7 +279,7 @@ final class NotebookCluster extends SimulatedCluster {
     }
 
     void restoreOnFirstNode(Path file) throws IOException {
-        NodeId first = nodes().get(0);
+        NodeId first = nodes().getFirst();
         Map<String, String> settings = new HashMap<>(Map.of("uitto.node", first.value()));
         nodes().forEach(node -> settings.put("uitto.members." + node, SimulatedCluster.addressOf(node)));
         var system = system().system();

@@ -20,7 +20,7 @@ class RemovedNodeReadinessTest {
         cluster.write(List.of("anna"), "one");
         cluster.snapshot();
         NodeId node = cluster.follower();
-        cluster.dropIf((from, message) -> String.valueOf(message).contains("InstallSnapshot"));
+        cluster.dropIf((_, message) -> String.valueOf(message).contains("InstallSnapshot"));
         cluster.wipe(node);
         cluster.restart(node);
         cluster.settle();

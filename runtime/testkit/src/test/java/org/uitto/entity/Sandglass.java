@@ -93,7 +93,7 @@ final class Sandglass extends ReplicatedBehavior<Sandglass.Command, Sandglass.Ev
     @Override
     protected SignalHandler<Sand> signalHandler() {
         return newSignalHandlerBuilder()
-                .onSignal(ReplicaSignal.RecoveryCompleted.class, (sand, signal) -> greetings++)
+                .onSignal(ReplicaSignal.RecoveryCompleted.class, (_, _) -> greetings++)
                 .build();
     }
 
@@ -103,19 +103,19 @@ final class Sandglass extends ReplicatedBehavior<Sandglass.Command, Sandglass.Ev
                 .forAnyState()
                 .onCommand(
                         Turn.class,
-                        (sand, turn) -> Effect()
+                        (_, turn) -> Effect()
                                 .persist(new Turned(turn.untilMillis(), turn.everyMillis()))
                                 .thenReply(turn.replyTo(), after -> after))
                 .onCommand(
                         Replace.class,
-                        (sand, replace) -> Effect()
+                        (_, replace) -> Effect()
                                 .persist(List.of(new Turned(-1, 0), new Turned(replace.untilMillis(), 0)))
                                 .thenReply(replace.replyTo(), after -> after))
-                .onCommand(Tick.class, (sand, tick) -> Effect().persist(new Ticked()))
-                .onCommand(RunOut.class, (sand, end) -> runOut())
+                .onCommand(Tick.class, (_, _) -> Effect().persist(new Ticked()))
+                .onCommand(RunOut.class, (_, _) -> runOut())
                 .onCommand(
                         Look.class,
-                        (sand, look) -> Effect()
+                        (_, look) -> Effect()
                                 .none()
                                 .thenReply(
                                         look.replyTo(),

@@ -59,7 +59,7 @@ class SnapshotFilesTest {
 
     /** Lets one chunk of a file pass every 3 s, so that a transfer outlasts a lease. */
     private void slowDownTransfers() {
-        cluster.dropIf((from, message) -> {
+        cluster.dropIf((_, message) -> {
             if (!(message instanceof Chunk chunk)
                     || chunk.offset() < chunk.info().lengthBytes()) {
                 return false;
@@ -153,7 +153,7 @@ class SnapshotFilesTest {
             cluster.restart(round % 2 == 0 ? node : cluster.leader());
             cluster.settle();
         }
-        cluster.dropIf((from, message) -> false);
+        cluster.dropIf((_, _) -> false);
 
         assertOneFolderOnEachNode();
         assertComplete(node);
@@ -214,7 +214,7 @@ class SnapshotFilesTest {
         cluster.write(List.of("last"), "entry");
         BackupReport entries = backup("entries", Optional.of(changed.file()));
 
-        assertEquals(Optional.empty(), changed.contents().groups().get(0).after());
+        assertEquals(Optional.empty(), changed.contents().groups().getFirst().after());
         assertEquals(List.of(), changed.wholeAgain());
         assertTrue(full.lengthBytes() - changed.lengthBytes() > 10L * LINE.length());
         assertRestores(entries.file());
@@ -229,7 +229,7 @@ class SnapshotFilesTest {
     @Test
     void aBackupTurnsToAnotherNodeIfAFileIsCorrupt() throws IOException {
         String source =
-                backup("first", Optional.empty()).contents().groups().get(0).source();
+                backup("first", Optional.empty()).contents().groups().getFirst().source();
         cluster.filesOf(new NodeId(source)).values().stream()
                 .filter(bytes -> bytes.length > 1_000)
                 .findFirst()
@@ -241,7 +241,7 @@ class SnapshotFilesTest {
     @Test
     void aRestoreLeavesTheFilesOfAnotherLogAlone() {
         Path file = backup("full", Optional.empty()).file();
-        NodeId first = cluster.nodes().get(0);
+        NodeId first = cluster.nodes().getFirst();
         cluster.wipe(first);
         String other = SnapshotFolders.rootOf(first, GROUP) + "/other/file";
         cluster.filesOf(first).put(other, new byte[1]);
@@ -261,10 +261,10 @@ class SnapshotFilesTest {
 
         cluster.join(recovery.carryOut(cluster.join(recovery.plan(GROUP.value(), lost, TIMEOUT)), TIMEOUT));
         cluster.world().runFor(Duration.ofMinutes(11)); // Until unused folders are deleted.
-        assertComplete(cluster.nodes().get(0));
-        cluster.restart(cluster.nodes().get(0));
+        assertComplete(cluster.nodes().getFirst());
+        cluster.restart(cluster.nodes().getFirst());
         cluster.settle();
 
-        assertComplete(cluster.nodes().get(0));
+        assertComplete(cluster.nodes().getFirst());
     }
 }

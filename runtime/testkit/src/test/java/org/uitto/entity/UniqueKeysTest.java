@@ -52,7 +52,7 @@ class UniqueKeysTest {
                 Notebook.KEY,
                 "last",
                 version,
-                lines -> Optional.of(lines.all().get(lines.all().size() - 1))
+                lines -> Optional.of(lines.all().getLast())
                         .filter(line -> !line.isEmpty())
                         .map(normalize)
                         .map(Key::of));
@@ -126,7 +126,7 @@ class UniqueKeysTest {
     }
 
     private ViewStatus status() {
-        return cluster.statusOf(cluster.leader()).views().get(0);
+        return cluster.statusOf(cluster.leader()).views().getFirst();
     }
 
     private void allowRemoval() {
@@ -190,7 +190,7 @@ class UniqueKeysTest {
         start(isOnDisk);
         List<String> ids = List.of("a", "b\0", "c\uD800 long");
         cluster.write(ids, "x");
-        create(600, i -> "z");
+        create(600, _ -> "z");
         cluster.snapshot();
         declare(LAST);
         cluster.nodes().forEach(cluster::restart);
@@ -378,7 +378,7 @@ class UniqueKeysTest {
     private void electWithoutWaiting(NodeId node) {
         elect(node);
         // A simulated release has another system name, so its leader may not know the client's session.
-        cluster.join(send("without a key", "").exceptionally(lostSession -> 0));
+        cluster.join(send("without a key", "").exceptionally(_ -> 0));
         write("without a key", "");
         cluster.world().node(node).clock().jump(Duration.ofSeconds(3).toNanos());
     }
@@ -520,7 +520,7 @@ class UniqueKeysTest {
     /** Its function throws for the entities whose first line is "old". */
     private static Unique<Lines> failingForOld(int version) {
         return Unique.of(Notebook.KEY, "last", version, lines -> {
-            if (lines.all().get(0).equals("old")) {
+            if (lines.all().getFirst().equals("old")) {
                 throw new IllegalStateException("an old notebook");
             }
             return LAST.keyOf(lines);
@@ -558,7 +558,8 @@ class UniqueKeysTest {
         cluster.settle();
         cluster.nodes()
                 .forEach(node -> assertEquals(
-                        Optional.empty(), cluster.statusOf(node).views().get(0).problem()));
+                        Optional.empty(),
+                        cluster.statusOf(node).views().getFirst().problem()));
         assertEquals("a", ownerOf("x"));
     }
 
@@ -718,7 +719,7 @@ class UniqueKeysTest {
 
     @Test
     void anInvalidDeclarationIsRefused() {
-        var entity = Entity.of(Notebook.KEY, context -> Behaviors.empty());
+        var entity = Entity.of(Notebook.KEY, _ -> Behaviors.empty());
         var other = EntityTypeKey.create(String.class, "Other");
 
         assertThrows(
@@ -727,8 +728,8 @@ class UniqueKeysTest {
         assertThrows(IllegalArgumentException.class, () -> entity.withUnique(LAST, LAST));
         assertThrows(
                 IllegalArgumentException.class,
-                () -> entity.withUnique(Unique.of(other, "a", 1, any -> Optional.empty())));
-        assertThrows(IllegalArgumentException.class, () -> Unique.of(other, "a\"b", 1, any -> Optional.empty()));
+                () -> entity.withUnique(Unique.of(other, "a", 1, _ -> Optional.empty())));
+        assertThrows(IllegalArgumentException.class, () -> Unique.of(other, "a\"b", 1, _ -> Optional.empty()));
         assertThrows(IllegalArgumentException.class, () -> lastLine(0, line -> line));
         assertEquals(1, entity.withUnique(LAST).groups(ConfigFactory.parseString("uitto.entities.groups = 4")));
     }

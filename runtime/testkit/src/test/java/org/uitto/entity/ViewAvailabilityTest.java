@@ -36,8 +36,8 @@ class ViewAvailabilityTest {
     private boolean isBroken;
 
     /** Its function throws for an empty line, and while {@link #isBroken}. */
-    private final View<Lines, String> initials = View.of(Notebook.KEY, "initials", 1, (id, lines) -> {
-        String line = isBroken ? "" : lines.all().get(lines.all().size() - 1);
+    private final View<Lines, String> initials = View.of(Notebook.KEY, "initials", 1, (_, lines) -> {
+        String line = isBroken ? "" : lines.all().getLast();
         return List.of(View.row(Key.of(line.charAt(0)), line));
     });
 
@@ -170,7 +170,7 @@ class ViewAvailabilityTest {
         assertEquals(
                 2,
                 cluster.join(
-                        cluster.client().query(initials).skipFailed(ids -> {}).count(TIMEOUT)));
+                        cluster.client().query(initials).skipFailed(_ -> {}).count(TIMEOUT)));
     }
 
     @ParameterizedTest
@@ -185,7 +185,7 @@ class ViewAvailabilityTest {
                 ViewUnavailable.class,
                 reason,
                 () -> cluster.join(
-                        cluster.client().query(initials).skipFailed(ids -> {}).count(TIMEOUT)));
+                        cluster.client().query(initials).skipFailed(_ -> {}).count(TIMEOUT)));
     }
 
     @ParameterizedTest
@@ -212,8 +212,8 @@ class ViewAvailabilityTest {
         cluster.snapshot();
         assertEquals(203, count());
         cluster.nodes()
-                .forEach(
-                        node -> assertTrue(cluster.statusOf(node).views().get(0).isServed()));
+                .forEach(node ->
+                        assertTrue(cluster.statusOf(node).views().getFirst().isServed()));
     }
 
     @ParameterizedTest
@@ -240,7 +240,7 @@ class ViewAvailabilityTest {
         assertEquals(
                 3,
                 cluster.join(
-                        cluster.on(node).query(initials).skipFailed(ids -> {}).count(TIMEOUT)));
+                        cluster.on(node).query(initials).skipFailed(_ -> {}).count(TIMEOUT)));
         deploy(faulty);
         cluster.nodes().forEach(each -> assertEquals(List.of(), obstaclesOn(each)));
     }
@@ -259,7 +259,7 @@ class ViewAvailabilityTest {
         }
 
         assertTrue(obstacles.toString().contains("is being built"), obstacles::toString);
-        assertTrue(cluster.statusOf(node).views().get(0).isServed());
+        assertTrue(cluster.statusOf(node).views().getFirst().isServed());
     }
 
     @ParameterizedTest
@@ -269,7 +269,7 @@ class ViewAvailabilityTest {
         cluster.write(IDS, "word");
         cluster.snapshot();
         NodeId node = cluster.follower();
-        cluster.dropIf((from, message) -> message instanceof ReplicaInput.Comparison);
+        cluster.dropIf((_, message) -> message instanceof ReplicaInput.Comparison);
 
         cluster.views.put(node, new View<?, ?>[] {initials});
         cluster.restart(node);

@@ -34,8 +34,7 @@ class ViewListsTest {
             Notebook.KEY,
             "tagged",
             1,
-            (id, lines) ->
-                    rowsOf(id, Integer.parseInt(lines.all().get(lines.all().size() - 1))));
+            (id, lines) -> rowsOf(id, Integer.parseInt(lines.all().getLast())));
 
     private final NotebookCluster cluster = NotebookCluster.stopped(Long.getLong("seed", 1));
     private final Random random = new Random(Long.getLong("seed", 1));
@@ -94,11 +93,11 @@ class ViewListsTest {
     void randomQueriesMatchASortedListInOneGroupAndInSeveral(boolean isOnDisk) {
         start(isOnDisk, TAGGED);
         for (int slice : List.of(0, 0, 700, 100)) {
-            IntStream.range(0, 25).forEach(i -> write(random.nextInt(60) + "-id", random.nextInt(20)));
+            IntStream.range(0, 25).forEach(_ -> write(random.nextInt(60) + "-id", random.nextInt(20)));
             if (slice > 0) {
                 cluster.join(cluster.client().split(slice, Duration.ofMinutes(1)));
             }
-            IntStream.range(0, 25).forEach(i -> checkRandomQuery());
+            IntStream.range(0, 25).forEach(_ -> checkRandomQuery());
             cluster.snapshot();
         }
     }
@@ -134,7 +133,7 @@ class ViewListsTest {
             int to = 25 + random.nextInt(15);
             query = (isMerged
                             ? query.prefixes(tags)
-                            : query.prefix(tags.get(0).parts().toArray()))
+                            : query.prefix(tags.getFirst().parts().toArray()))
                     .from(from)
                     .to(to);
             expected.removeIf(row -> !tags.contains(partOf(row, 0))
@@ -193,8 +192,8 @@ class ViewListsTest {
                 cluster.join(all().prefix("a").distinct(10_000, TIMEOUT)));
         assertEquals(
                 List.of(),
-                cluster.join(
-                        all().prefix(expected.get(0).key().parts().toArray()).distinct(1, TIMEOUT)));
+                cluster.join(all().prefix(expected.getFirst().key().parts().toArray())
+                        .distinct(1, TIMEOUT)));
     }
 
     @Test
@@ -205,7 +204,7 @@ class ViewListsTest {
                         Notebook.KEY,
                         "large",
                         1,
-                        (id, lines) -> IntStream.range(0, 600)
+                        (_, _) -> IntStream.range(0, 600)
                                 .mapToObj(i -> View.row(Key.of(i), "x".repeat(8_000)))
                                 .toList()));
 

@@ -39,7 +39,7 @@ class ViewPagesTest {
             Notebook.KEY,
             "large",
             1,
-            (id, lines) -> IntStream.range(0, ROW_COUNT)
+            (_, lines) -> IntStream.range(0, ROW_COUNT)
                     .mapToObj(i -> View.row(Key.of(i), lines.all().size() + " ".repeat(1_000)))
                     .toList());
 
@@ -59,7 +59,7 @@ class ViewPagesTest {
             Notebook.KEY,
             "kinds",
             1,
-            (id, lines) -> PARTS.entrySet().stream()
+            (id, _) -> PARTS.entrySet().stream()
                     .map(each -> View.row(Key.of(each.getKey(), each.getValue().get(id.equals("anna") ? 0 : 1)), id))
                     .toList());
 

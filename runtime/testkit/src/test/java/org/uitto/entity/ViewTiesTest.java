@@ -29,7 +29,7 @@ class ViewTiesTest {
             Notebook.KEY,
             "words",
             1,
-            (id, lines) -> List.of(lines.all().get(lines.all().size() - 1).split(" ")).stream()
+            (_, lines) -> List.of(lines.all().getLast().split(" ")).stream()
                     .filter(word -> !word.isEmpty())
                     .map(word -> View.row(Key.of(word.substring(0, 1)), word.replace("!", " ".repeat(8_000))))
                     .toList());
@@ -94,7 +94,7 @@ class ViewTiesTest {
 
         assertEquals(
                 List.of("e:a1", "e:a2+", "e:a3++", "e:b1+++"),
-                read(all, 1, Optional.empty(), rows -> change("e", each -> each.replaceAll(word -> word + "+"))));
+                read(all, 1, Optional.empty(), _ -> change("e", each -> each.replaceAll(word -> word + "+"))));
     }
 
     @ParameterizedTest
@@ -112,17 +112,17 @@ class ViewTiesTest {
             ids.forEach(id -> write(
                     id,
                     IntStream.range(0, 1 + random.nextInt(9))
-                            .mapToObj(i -> randomWord(""))
+                            .mapToObj(_ -> randomWord(""))
                             .toList()));
             ViewQuery<String> query = round % 2 == 0
                     ? queries.get(round % 3)
                     : queries.get(round % 3).descending();
             cluster.snapshot();
-            List<String> unchanged = new ArrayList<>(read(query, 1_000, Optional.empty(), rows -> {}));
+            List<String> unchanged = new ArrayList<>(read(query, 1_000, Optional.empty(), _ -> {}));
             List<String> removed = new ArrayList<>();
 
             List<String> found = read(query, 1 + random.nextInt(4), Optional.empty(), rows -> {
-                String id = rows.isEmpty() ? "e" : rows.get(rows.size() - 1).entityId();
+                String id = rows.isEmpty() ? "e" : rows.getLast().entityId();
                 change(id, own -> {
                     if (random.nextBoolean() && !own.isEmpty()) {
                         removed.add(id + ":" + own.remove(random.nextInt(own.size())));
@@ -169,8 +169,7 @@ class ViewTiesTest {
                         .flatMap(letter -> IntStream.range(0, 100).mapToObj(i -> letter + i))
                         .toList());
 
-        List<String> found =
-                read(all.prefixes(letters.stream().map(Key::of).toList()), 90, Optional.empty(), rows -> {});
+        List<String> found = read(all.prefixes(letters.stream().map(Key::of).toList()), 90, Optional.empty(), _ -> {});
 
         assertEquals(
                 words.getOrDefault("e", List.of()).stream()
@@ -186,13 +185,12 @@ class ViewTiesTest {
         ViewQuery<String> all = start(false);
         write("e", List.of("a1", "a2", "a3", "a4", "a5"));
 
-        assertEquals(
-                List.of("e:a3", "e:a4", "e:a5"), read(all.prefix("a"), 1, Optional.of("LXyekQBlAAEAAw"), rows -> {}));
+        assertEquals(List.of("e:a3", "e:a4", "e:a5"), read(all.prefix("a"), 1, Optional.of("LXyekQBlAAEAAw"), _ -> {}));
         assertEquals(
                 List.of("e:a3", "e:a2", "e:a1"),
-                read(all.prefix("a").descending(), 2, Optional.of("qUW3OQBlAAMAAw"), rows -> {}));
+                read(all.prefix("a").descending(), 2, Optional.of("qUW3OQBlAAMAAw"), _ -> {}));
         assertEquals(
                 List.of("e:a3", "e:a4", "e:a5"),
-                read(all.prefixes(List.of(Key.of("a"))), 2, Optional.of("CITHmgBlAAEAAwlhAAAD"), rows -> {}));
+                read(all.prefixes(List.of(Key.of("a"))), 2, Optional.of("CITHmgBlAAEAAwlhAAAD"), _ -> {}));
     }
 }

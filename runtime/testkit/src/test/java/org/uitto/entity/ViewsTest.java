@@ -54,8 +54,8 @@ class ViewsTest {
 
     /** Each word of the last line is a row. Its key is the word and the number of lines, and its value the line. */
     private static View<Lines, String> byLastLine(int version, Function<String, String> words) {
-        return View.of(Notebook.KEY, "last", version, (id, lines) -> {
-            String line = lines.all().get(lines.all().size() - 1);
+        return View.of(Notebook.KEY, "last", version, (_, lines) -> {
+            String line = lines.all().getLast();
             return words.apply(line)
                     .lines()
                     .map(word -> View.row(Key.of(word, lines.all().size()), line))
@@ -115,7 +115,7 @@ class ViewsTest {
     private ViewStatus statusOn(NodeId node) {
         return cluster.join(operationsOn(CLIENT).status(Notebook.KEY.group(), NotebookCluster.addressOf(node), TIMEOUT))
                 .views()
-                .get(0);
+                .getFirst();
     }
 
     private boolean leadsCompleteGroup(String group, NodeId node) {
@@ -284,7 +284,7 @@ class ViewsTest {
         deploy(LAST);
         assertEquals(Optional.empty(), statusOn(cluster.leader()).problem());
 
-        deploy(byLastLine(1, line -> "other"));
+        deploy(byLastLine(1, _ -> "other"));
 
         assertEquals(IDS, idsIn(query(LAST).prefix("other")));
         cluster.write(IDS.subList(0, 5), "word");
@@ -307,7 +307,7 @@ class ViewsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void noReplicaAnswersWhileTheirFunctionsDifferEvenWithoutASnapshot(boolean isOnDisk) {
-        View<Lines, String> old = View.of(Notebook.KEY, "last", 1, (id, lines) -> List.of(View.row(Key.of(id), "old")));
+        View<Lines, String> old = View.of(Notebook.KEY, "last", 1, (id, _) -> List.of(View.row(Key.of(id), "old")));
         start(isOnDisk, old);
         cluster.write(IDS, "word");
         NodeId node = cluster.follower();
@@ -320,7 +320,7 @@ class ViewsTest {
                     Notebook.KEY,
                     "last",
                     1,
-                    (id, lines) -> List.of(View.row(Key.of(id), id.equals("id-33") ? "new" : "old")))
+                    (id, _) -> List.of(View.row(Key.of(id), id.equals("id-33") ? "new" : "old")))
         });
         cluster.restart(node);
         cluster.settle();
@@ -348,7 +348,7 @@ class ViewsTest {
         start(false, LAST);
         cluster.write(IDS, "word");
         NodeId node = cluster.follower();
-        cluster.views.put(node, new View<?, ?>[] {byLastLine(1, line -> "other")});
+        cluster.views.put(node, new View<?, ?>[] {byLastLine(1, _ -> "other")});
         cluster.restart(node);
         cluster.settle();
         assertUnavailable(LAST, "Raise the version");
@@ -367,14 +367,13 @@ class ViewsTest {
     void theOrderOfAnEntitysRowsIsNoChange(boolean isOnDisk) {
         List<View.Row<String>> rows =
                 List.of(View.row(Key.of(1), "a"), View.row(Key.of(1), "b"), View.row(Key.of(2), "c"));
-        start(isOnDisk, View.<Lines, String>of(Notebook.KEY, "last", 1, (id, lines) -> rows));
+        start(isOnDisk, View.<Lines, String>of(Notebook.KEY, "last", 1, (_, _) -> rows));
         cluster.write(List.of("one"), "word");
         cluster.snapshot();
         NodeId node = cluster.follower();
 
         cluster.views.put(node, new View<?, ?>[] {
-            View.<Lines, String>of(
-                    Notebook.KEY, "last", 1, (id, lines) -> List.of(rows.get(2), rows.get(1), rows.get(0)))
+            View.<Lines, String>of(Notebook.KEY, "last", 1, (_, _) -> List.of(rows.get(2), rows.get(1), rows.get(0)))
         });
         cluster.restart(node);
         cluster.settle();
@@ -554,7 +553,7 @@ class ViewsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void retiringTheTypeDeletesItsRows(boolean isOnDisk) {
-        View<Lines, String> derived = byLastLine(1, line -> "derived");
+        View<Lines, String> derived = byLastLine(1, _ -> "derived");
         start(isOnDisk, derived);
         cluster.write(IDS, "word");
         cluster.snapshot();
@@ -708,7 +707,7 @@ class ViewsTest {
     @ValueSource(booleans = {false, true})
     void nothingIsStoredOrServedBeforeTheUpgrade(boolean isOnDisk) {
         cluster.settings().initialVersion(ProtocolVersion.FOURTH);
-        start(isOnDisk, byLastLine(1, line -> "derived"));
+        start(isOnDisk, byLastLine(1, _ -> "derived"));
         cluster.write(IDS, "word");
         cluster.snapshot();
         assertUnavailable(LAST, "uitto upgrade");

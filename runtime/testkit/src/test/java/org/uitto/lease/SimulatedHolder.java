@@ -35,7 +35,7 @@ public final class SimulatedHolder {
     /** Acquires the lease through the holder's keeper. */
     public static CompletableFuture<Boolean> acquire(ActorRef<Object> keeper, Runnable onLoss) {
         CompletableFuture<Boolean> outcome = new CompletableFuture<>();
-        keeper.tell(new LeaseHolderActor.Acquire(outcome, reason -> onLoss.run()));
+        keeper.tell(new LeaseHolderActor.Acquire(outcome, _ -> onLoss.run()));
         return outcome;
     }
 

@@ -60,7 +60,7 @@ class DivergentSnapshotTest extends ScriptedGroup {
     }
 
     private Behavior<Object> received(Object message) {
-        if (message instanceof ReadResults answers && answers.results().get(0) instanceof RepliedLocally reply) {
+        if (message instanceof ReadResults answers && answers.results().getFirst() instanceof RepliedLocally reply) {
             values.add(reply.reply());
         } else if (message instanceof String objection) {
             backupObjections.add(objection);
@@ -85,7 +85,7 @@ class DivergentSnapshotTest extends ScriptedGroup {
         backupObjections.clear();
         cluster.tellReplica(divergent, new ReplicaInput.GetStateError(reader().narrow()));
         await("a reply", () -> !backupObjections.isEmpty());
-        return backupObjections.get(0);
+        return backupObjections.getFirst();
     }
 
     private void restart(NodeId node) {

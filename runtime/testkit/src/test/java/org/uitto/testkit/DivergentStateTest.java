@@ -138,7 +138,7 @@ class DivergentStateTest extends ScriptedGroup {
     private boolean isRejected(RegisterModel.Input input) {
         CompletableFuture<String> reply = executeAsync(input).toCompletableFuture();
         await("a reply", reply::isDone);
-        return reply.handle((value, failure) -> String.valueOf(failure).contains("no state has a majority"))
+        return reply.handle((_, failure) -> String.valueOf(failure).contains("no state has a majority"))
                 .join();
     }
 

@@ -172,7 +172,7 @@ final class ElectionToy {
             return newReceiveBuilder()
                     .onMessage(VoteStore.Recovered.class, this::onRecovered)
                     .onMessage(VoteStore.Durable.class, durable -> onVoted(durable.ballot()))
-                    .onMessage(Timeout.class, timeout -> onTimeout())
+                    .onMessage(Timeout.class, _ -> onTimeout())
                     .onMessage(VoteRequest.class, this::onVoteRequest)
                     .onMessage(Vote.class, this::onVote)
                     .onMessage(Heartbeat.class, this::onHeartbeat)

@@ -39,7 +39,7 @@ class LeadershipTransferScenarioTest extends ScriptedGroup {
         received.clear();
         cluster.transferLeadership(from, target, java.util.Objects.requireNonNull(outcomes.get()));
         await("an outcome", () -> !received.isEmpty());
-        return received.get(0);
+        return received.getFirst();
     }
 
     @Test

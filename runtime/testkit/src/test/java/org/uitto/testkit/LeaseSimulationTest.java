@@ -95,7 +95,7 @@ class LeaseSimulationTest {
                     MEMBERS,
                     ClusterSettings.withElectionTimeout(Duration.ofMillis(250), Duration.ofMillis(500)),
                     2_000,
-                    node -> RoleObserver.NONE);
+                    _ -> RoleObserver.NONE);
             MEMBERS.forEach(node -> {
                 world.node(node).clock().drift(random.between(-20_000, 20_000));
                 start(node);

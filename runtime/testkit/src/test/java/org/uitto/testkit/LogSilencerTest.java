@@ -56,13 +56,13 @@ class LogSilencerTest {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         PrintStream out = System.out;
         loggers.forEach(logger -> logger.setLevel(Level.TRACE));
-        loggers.get(0).addAppender(appender);
+        loggers.getFirst().addAppender(appender);
         System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
         try {
             checkATally();
         } finally {
             System.setOut(out);
-            loggers.get(0).detachAppender(appender);
+            loggers.getFirst().detachAppender(appender);
             for (int i = 0; i < levels.size(); i++) {
                 loggers.get(i).setLevel(levels.get(i));
             }

@@ -64,7 +64,7 @@ class MemberChangeTest extends ScriptedGroup {
             if (write instanceof EntriesAppended appended) {
                 appended.batches()
                         .forEach(batch -> batch.payloads()
-                                .forEach((kind, array, offset, length) ->
+                                .forEach((kind, _, _, _) ->
                                         found.compareAndSet(false, kind == EntryKind.CONFIGURATION)));
             }
         }
@@ -253,7 +253,7 @@ class MemberChangeTest extends ScriptedGroup {
 
         assertTrue(change.isUnderWayIn(committed()) && !committed().isJoint(), committed()::toString);
         put(6);
-        cluster.dropIf((from, message) -> false);
+        cluster.dropIf((_, _) -> false);
         await("the change", () -> change.isFulfilledBy(committed()));
     }
 
@@ -275,7 +275,7 @@ class MemberChangeTest extends ScriptedGroup {
 
     private void startWithHistoryThatCannotBeCopied() {
         cluster.settings().keepsEvents(true);
-        cluster.dropIf((from, message) -> message instanceof ReplicaInput.GetEvents);
+        cluster.dropIf((_, message) -> message instanceof ReplicaInput.GetEvents);
         startGroup();
         put(5);
     }

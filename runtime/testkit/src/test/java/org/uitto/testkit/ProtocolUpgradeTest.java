@@ -125,7 +125,7 @@ class ProtocolUpgradeTest extends ScriptedGroup {
         }
 
         ask();
-        Refused byLeader = (Refused) replies.get(replies.size() - 1);
+        Refused byLeader = (Refused) replies.getLast();
         assertTrue(
                 byLeader.reason().contains("The leader, " + last + ", supports only protocol version 2"),
                 byLeader.reason());
@@ -133,7 +133,7 @@ class ProtocolUpgradeTest extends ScriptedGroup {
         await("a leader that supports the later version", () -> hasLeader() && !leader().equals(last));
         await("the refusal that names it", () -> {
             ask();
-            return replies.get(replies.size() - 1) instanceof Refused refused
+            return replies.getLast() instanceof Refused refused
                     && refused.reason().startsWith("[" + last + "] do not support protocol version 3 yet.");
         });
 
@@ -210,8 +210,8 @@ class ProtocolUpgradeTest extends ScriptedGroup {
 
         cluster.startWithForeignData(back, ReplicatedRegisters::new, haltReasons::add);
         await("it to halt", () -> !haltReasons.isEmpty());
-        assertTrue(haltReasons.get(0).contains("have upgraded to protocol version 3"), haltReasons.get(0));
-        assertTrue(haltReasons.get(0).contains("this node supports only version 2"), haltReasons.get(0));
+        assertTrue(haltReasons.getFirst().contains("have upgraded to protocol version 3"), haltReasons.getFirst());
+        assertTrue(haltReasons.getFirst().contains("this node supports only version 2"), haltReasons.getFirst());
         put(7);
 
         world.node(back).kill();
@@ -239,7 +239,7 @@ class ProtocolUpgradeTest extends ScriptedGroup {
         cluster.startWithForeignData(away, ReplicatedRegisters::new, haltReasons::add);
 
         await("it to halt", () -> !haltReasons.isEmpty());
-        assertTrue(haltReasons.get(0).contains("have upgraded to protocol version 3"), haltReasons.get(0));
+        assertTrue(haltReasons.getFirst().contains("have upgraded to protocol version 3"), haltReasons.getFirst());
         put(7);
         assertHas(7);
     }

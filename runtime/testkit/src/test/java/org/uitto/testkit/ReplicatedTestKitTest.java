@@ -322,12 +322,12 @@ class ReplicatedTestKitTest {
 
         @Override
         protected CommandHandler<String, String, State> commandHandler() {
-            return (state, command) -> Effect().none();
+            return (_, _) -> Effect().none();
         }
 
         @Override
         protected EventHandler<State, String> eventHandler() {
-            return (state, event) -> state;
+            return (state, _) -> state;
         }
     }
 

@@ -93,7 +93,7 @@ abstract class ScriptedGroup {
                 for (LogMutation write : transition.writes()) {
                     if (write instanceof PrefixCompacted compacted) {
                         compactedAt
-                                .computeIfAbsent(node, first -> new TreeSet<>())
+                                .computeIfAbsent(node, _ -> new TreeSet<>())
                                 .add(compacted.snapshot().position().index());
                     }
                 }

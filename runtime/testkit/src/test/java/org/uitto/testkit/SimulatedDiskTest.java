@@ -86,7 +86,7 @@ class SimulatedDiskTest {
             begin(seed, SimulationConfig.defaults());
             startWriter();
             disk().stall();
-            writers.get(0).tell(new Burst(1, 10));
+            writers.getFirst().tell(new Burst(1, 10));
             world.runFor(SECOND);
             assertEquals(List.of(), acknowledged);
             assertEquals(10, disk().unsyncedCount());
@@ -129,7 +129,7 @@ class SimulatedDiskTest {
     void dropsWritesIssuedAfterACrashInTheSameStep() {
         startWriter();
 
-        writers.get(0).tell("write and die");
+        writers.getFirst().tell("write and die");
         world.runFor(SECOND);
         startWriter();
 
@@ -161,7 +161,7 @@ class SimulatedDiskTest {
         world.runFor(SECOND);
 
         assertEquals(numbers(1, 3), acknowledged);
-        assertEquals(4, failed.get(0));
+        assertEquals(4, failed.getFirst());
         disk().failWrites(false);
         world.node(N1).kill();
         startWriter();
@@ -182,7 +182,7 @@ class SimulatedDiskTest {
         world.runFor(SECOND);
 
         assertEquals(numbers(1, 3), acknowledged);
-        assertEquals(4, failed.get(0));
+        assertEquals(4, failed.getFirst());
         world.node(N1).kill();
         startWriter(); // Reading needs no free space.
         assertEquals(numbers(1, 3), recovered);
@@ -227,10 +227,10 @@ class SimulatedDiskTest {
         startWriter();
         write(1, 10);
         world.runFor(SECOND);
-        writers.get(0).tell(new Delete(7));
+        writers.getFirst().tell(new Delete(7));
         world.runFor(SECOND);
         assertEquals(List.of(7L), deletedTo);
-        writers.get(0).tell(new Delete(10));
+        writers.getFirst().tell(new Delete(10));
         world.runFor(SECOND);
 
         world.node(N1).kill();
@@ -274,7 +274,7 @@ class SimulatedDiskTest {
 
     @Test
     void keepsTheDisksOfNodesApart() {
-        world.disks().locate(id -> new NodeId("all"));
+        world.disks().locate(_ -> new NodeId("all"));
         startWriter();
         write(1, 5);
 
@@ -312,7 +312,7 @@ class SimulatedDiskTest {
     }
 
     private void write(int first, int last) {
-        ActorRef<Object> writer = writers.get(writers.size() - 1);
+        ActorRef<Object> writer = writers.getLast();
         numbers(first, last).forEach(writer::tell);
     }
 
@@ -338,7 +338,7 @@ class SimulatedDiskTest {
         public Receive createReceiveRecover() {
             return receiveBuilder()
                     .match(Integer.class, recovered::add)
-                    .match(RecoveryCompleted.class, done -> recoveredTo.add(lastSequenceNr()))
+                    .match(RecoveryCompleted.class, _ -> recoveredTo.add(lastSequenceNr()))
                     .build();
         }
 
@@ -350,10 +350,10 @@ class SimulatedDiskTest {
                             Burst.class,
                             burst -> numbers(burst.first(), burst.last())
                                     .forEach(number -> persistAsync(number, acknowledged::add)))
-                    .match(Unserializable.class, event -> persistAsync(event, written -> {}))
+                    .match(Unserializable.class, event -> persistAsync(event, _ -> {}))
                     .match(Delete.class, delete -> deleteMessages(delete.toSequenceNr()))
                     .match(DeleteMessagesSuccess.class, done -> deletedTo.add(done.toSequenceNr()))
-                    .matchEquals("write and die", text -> {
+                    .matchEquals("write and die", _ -> {
                         world.node(N1).kill();
                         persistAsync(1, acknowledged::add);
                     })

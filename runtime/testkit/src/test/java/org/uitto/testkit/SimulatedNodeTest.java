@@ -48,7 +48,7 @@ class SimulatedNodeTest {
         start(N1, ticking());
         world.runFor(Duration.ofMillis(450));
         assertEquals(4, events.size());
-        refs.get(0).tell("too late");
+        refs.getFirst().tell("too late");
 
         node.kill();
         world.runFor(SECOND);
@@ -70,7 +70,7 @@ class SimulatedNodeTest {
 
     @Test
     void losesWhatANodeSendsAfterItsDeathWithinOneStep() {
-        Behavior<String> suicidal = Behaviors.receive((context, message) -> {
+        Behavior<String> suicidal = Behaviors.receive((context, _) -> {
             send("before");
             node.kill();
             send("after");
@@ -83,7 +83,7 @@ class SimulatedNodeTest {
         start(N1, suicidal);
         world.runFor(SECOND);
 
-        refs.get(0).tell("die");
+        refs.getFirst().tell("die");
         world.runFor(SECOND);
 
         assertEquals(List.of("before"), events);
@@ -163,7 +163,7 @@ class SimulatedNodeTest {
         start(N1, ticking());
         world.runFor(Duration.ofMillis(50));
         node.pause();
-        refs.get(0).tell("held");
+        refs.getFirst().tell("held");
         world.runFor(SECOND);
 
         node.kill();
@@ -235,7 +235,7 @@ class SimulatedNodeTest {
                         events.add(message + " " + name);
                         return Behaviors.same();
                     })
-                    .onSignal(PostStop.class, signal -> {
+                    .onSignal(PostStop.class, _ -> {
                         events.add("stopped " + name);
                         return Behaviors.same();
                     })

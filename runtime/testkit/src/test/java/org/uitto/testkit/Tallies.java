@@ -78,7 +78,7 @@ class Tallies extends ReplicatedBehavior<Tallies.Command, Tallies.Noted, Tallies
     static final class ReadsACoarseClock extends Tallies {
         @Override
         protected EventHandler<Notes, Noted> eventHandler() {
-            return (state, event) -> state.with(System.currentTimeMillis() / 100);
+            return (state, _) -> state.with(System.currentTimeMillis() / 100);
         }
     }
 
@@ -86,7 +86,7 @@ class Tallies extends ReplicatedBehavior<Tallies.Command, Tallies.Noted, Tallies
     static final class UsesRandomNumbers extends Tallies {
         @Override
         protected EventHandler<Notes, Noted> eventHandler() {
-            return (state, event) ->
+            return (state, _) ->
                     state.with(java.util.concurrent.ThreadLocalRandom.current().nextLong(1_000_000));
         }
     }
@@ -127,7 +127,7 @@ class Tallies extends ReplicatedBehavior<Tallies.Command, Tallies.Noted, Tallies
         @Override
         Effect<Noted, Notes> note(Notes state, Note note) {
             return super.note(state, note)
-                    .thenRun(after -> kept.forEach(each -> each.numbers().add(0, 7L)));
+                    .thenRun(_ -> kept.forEach(each -> each.numbers().add(0, 7L)));
         }
     }
 
@@ -144,7 +144,7 @@ class Tallies extends ReplicatedBehavior<Tallies.Command, Tallies.Noted, Tallies
     static final class RejectsAll extends Tallies {
         @Override
         protected CommandHandler<Command, Noted, Notes> commandHandler() {
-            return (state, command) -> {
+            return (_, _) -> {
                 throw new IllegalStateException("closed");
             };
         }
@@ -167,7 +167,7 @@ class Tallies extends ReplicatedBehavior<Tallies.Command, Tallies.Noted, Tallies
         @Override
         Effect<Noted, Notes> note(Notes state, Note note) {
             count++;
-            return Effect().persist(new Noted(note.number())).thenReply(note.replyTo(), after -> new Sum(count));
+            return Effect().persist(new Noted(note.number())).thenReply(note.replyTo(), _ -> new Sum(count));
         }
     }
 

@@ -38,7 +38,7 @@ final class VoteStore extends AbstractPersistentActor {
     public Receive createReceiveRecover() {
         return receiveBuilder()
                 .match(Ballot.class, ballot -> last = ballot)
-                .match(RecoveryCompleted.class, done -> node.tell(new Recovered(last), getSelf()))
+                .match(RecoveryCompleted.class, _ -> node.tell(new Recovered(last), getSelf()))
                 .build();
     }
 

@@ -79,7 +79,7 @@ class WorldDeterminismTest {
         String output = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
         assertEquals(0, other.waitFor());
-        assertEquals(run(42), output.lines().reduce("", (before, line) -> line));
+        assertEquals(run(42), output.lines().reduce("", (_, line) -> line));
     }
 
     @Test

@@ -115,7 +115,7 @@ class WorldTest {
 
     @Test
     void failsTheRunOnAnExceptionAtTheStartOfAnActor() {
-        SimulationFailure failure = failureOf(Behaviors.setup(context -> {
+        SimulationFailure failure = failureOf(Behaviors.setup(_ -> {
             throw new IllegalStateException("no start");
         }));
 
@@ -125,8 +125,8 @@ class WorldTest {
     @Test
     void failsTheRunOnAnExceptionAtTheStopOfAnActor() {
         SimulationFailure failure = failureOf(Behaviors.receive(String.class)
-                .onMessage(String.class, message -> Behaviors.stopped())
-                .onSignal(PostStop.class, signal -> {
+                .onMessage(String.class, _ -> Behaviors.stopped())
+                .onSignal(PostStop.class, _ -> {
                     throw new IllegalStateException("no stop");
                 })
                 .build());
@@ -196,7 +196,7 @@ class WorldTest {
         SimulatedSystem system = world.boot(SimulationConfig.defaults());
         system.spawn("subject", Behaviors.<String>ignore(), subject::add);
         world.runFor(SECOND);
-        Thread stranger = new Thread(() -> tellIgnoringRefusal(subject.get(0)), "stranger");
+        Thread stranger = new Thread(() -> tellIgnoringRefusal(subject.getFirst()), "stranger");
 
         stranger.start();
         stranger.join();
@@ -248,7 +248,7 @@ class WorldTest {
             }
             return Behaviors.empty();
         });
-        own.boot(SimulationConfig.defaults()).spawn("parent", parent, ref -> {});
+        own.boot(SimulationConfig.defaults()).spawn("parent", parent, _ -> {});
         own.runFor(SECOND);
         return hashCodes;
     }
@@ -263,11 +263,11 @@ class WorldTest {
         });
         world.boot(SimulationConfig.defaults()).spawn("receiver", noting, receiver::add);
         world.runFor(SECOND);
-        Behavior<String> sending = Behaviors.setup(context -> {
-            receiver.get(0).tell("hello");
+        Behavior<String> sending = Behaviors.setup(_ -> {
+            receiver.getFirst().tell("hello");
             return Behaviors.stopped();
         });
-        world.boot(SimulationConfig.defaults()).spawn("sender", sending, ref -> {});
+        world.boot(SimulationConfig.defaults()).spawn("sender", sending, _ -> {});
         world.runFor(SECOND);
 
         assertEquals(List.of("hello"), received);

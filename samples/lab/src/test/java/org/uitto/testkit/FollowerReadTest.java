@@ -54,12 +54,12 @@ class FollowerReadTest {
         world.network().conditions(NetworkConditions.calm().withDelay(DELAY, DELAY));
         for (NodeId node : nodes) {
             cluster.start(node, ReplicatedRegisters::new);
-            cluster.useProxyOf(node, (proxy, isAlive) -> proxies.put(node, proxy));
+            cluster.useProxyOf(node, (proxy, _) -> proxies.put(node, proxy));
         }
         world.runFor(Duration.ofSeconds(10));
         nodes.forEach(node -> join(put(node, "old")));
         nodes.forEach(node -> assertEquals("old", join(get(node))));
-        Collections.swap(nodes, 0, nodes.indexOf(leaders.get(leaders.size() - 1)));
+        Collections.swap(nodes, 0, nodes.indexOf(leaders.getLast()));
         return nodes;
     }
 

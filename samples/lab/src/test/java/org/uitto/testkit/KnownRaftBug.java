@@ -83,7 +83,7 @@ enum KnownRaftBug implements InjectedBug {
             LogPosition last = decision.writes().stream()
                     .filter(EntriesAppended.class::isInstance)
                     .map(write -> ((EntriesAppended) write).last())
-                    .reduce(log.last(), (earlier, later) -> later);
+                    .reduce(log.last(), (_, later) -> later);
             return decision.saying(
                     decision.sendNow(),
                     decision.sendOnceDurable().stream()

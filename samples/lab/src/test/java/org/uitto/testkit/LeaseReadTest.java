@@ -67,7 +67,7 @@ class LeaseReadTest {
                     100,
                     64);
             this.cluster = new SingleGroupCluster(
-                    world, system, NODES, settings.withLease(lease), Long.MAX_VALUE, node -> RoleObserver.NONE);
+                    world, system, NODES, settings.withLease(lease), Long.MAX_VALUE, _ -> RoleObserver.NONE);
             this.history = new History<>(world::nowNanos);
         }
 
@@ -117,7 +117,7 @@ class LeaseReadTest {
             world.network().partition(List.of(leader), others);
             if (!writes) {
                 writes = true;
-                clients.get(0).next();
+                clients.getFirst().next();
             }
         }
 
@@ -129,7 +129,7 @@ class LeaseReadTest {
                         name,
                         proxy,
                         history,
-                        life -> workload,
+                        _ -> workload,
                         () -> writes || !name.equals("writer"));
                 clients.add(name.equals("writer") ? client : client.readingByLease());
                 client.next();

@@ -36,7 +36,7 @@ class RaftSimulationTest {
     private static SimulationSearch.Result search(long first, long count) throws InterruptedException {
         int threads = Runtime.getRuntime().availableProcessors();
         SimulationSearch.Plan plan = new SimulationSearch.Plan(first, count, Duration.ofDays(30), threads);
-        SimulationSearch.Result result = SimulationSearch.run(plan, Duration.ofMinutes(1), soFar -> {});
+        SimulationSearch.Result result = SimulationSearch.run(plan, Duration.ofMinutes(1), _ -> {});
         result.violation().ifPresent(violation -> fail(violation.failure()));
         return result;
     }
@@ -93,7 +93,7 @@ class RaftSimulationTest {
         String output = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
         assertEquals(0, other.waitFor());
-        assertEquals(RaftSimulation.run(7).toString(), output.lines().reduce("", (before, line) -> line));
+        assertEquals(RaftSimulation.run(7).toString(), output.lines().reduce("", (_, line) -> line));
     }
 
     @Test
@@ -123,7 +123,7 @@ class RaftSimulationTest {
                     try {
                         RaftSimulation.run(seed, bug);
                         return false;
-                    } catch (SimulationFailure e) {
+                    } catch (SimulationFailure _) {
                         return true;
                     }
                 })
@@ -150,8 +150,7 @@ class RaftSimulationTest {
         assertTrue(steps.size() <= 60, failure::getMessage);
         assertTrue(steps.stream().filter(text -> text.startsWith("leads term ")).count() >= 2, failure::getMessage);
         assertTrue(
-                steps.get(steps.size() - 1)
-                        .startsWith("Invariant violated: A leader committed an entry of an earlier term"),
+                steps.getLast().startsWith("Invariant violated: A leader committed an entry of an earlier term"),
                 failure::getMessage);
         TestKitFailure again =
                 assertThrows(TestKitFailure.class, () -> RaftSimulation.replay(failure.token(), injectedBug));

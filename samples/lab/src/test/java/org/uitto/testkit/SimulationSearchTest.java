@@ -41,8 +41,7 @@ class SimulationSearchTest {
 
     @Test
     void shrinksAViolationToAShortSequence() throws Exception {
-        Result result =
-                SimulationSearch.run(new Plan(1, 100, LONG, 1), KnownRaftBug.VOTE_NOT_PERSISTED, LONG, soFar -> {});
+        Result result = SimulationSearch.run(new Plan(1, 100, LONG, 1), KnownRaftBug.VOTE_NOT_PERSISTED, LONG, _ -> {});
 
         String text = String.valueOf(result.violation().orElseThrow().failure().getMessage());
         assertTrue(text.startsWith("Invariant violated: A node sent a message before its term was on disk: [n"), text);
@@ -56,7 +55,7 @@ class SimulationSearchTest {
 
         SimulationSearch.run(new Plan(1, 20, LONG, 2), Duration.ofMillis(1), soFar -> counts.add(soFar.seedCount()));
 
-        assertTrue(!counts.isEmpty() && counts.get(0) <= 20, counts::toString);
+        assertTrue(!counts.isEmpty() && counts.getFirst() <= 20, counts::toString);
         assertEquals(counts.stream().sorted().toList(), counts);
     }
 
@@ -78,6 +77,6 @@ class SimulationSearchTest {
     }
 
     private static Result search(Plan plan) throws InterruptedException {
-        return SimulationSearch.run(plan, LONG, soFar -> {});
+        return SimulationSearch.run(plan, LONG, _ -> {});
     }
 }

@@ -103,7 +103,7 @@ public final class NodeCommand implements Callable<Integer> {
                 for (String line = reader.readLine(); line != null; line = reader.readLine()) {
                     lines.accept(line);
                 }
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // Treated as the end of the input.
             }
             System.exit(ExitCode.OK);

@@ -202,7 +202,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Input> {
             getContext()
                     .pipeToSelf(
                             raft.operations().status(actor.id(), ownAddress, STATUS_TIMEOUT),
-                            (status, failure) -> new Status(actor, Optional.ofNullable(status)));
+                            (status, _) -> new Status(actor, Optional.ofNullable(status)));
         }
         return this;
     }

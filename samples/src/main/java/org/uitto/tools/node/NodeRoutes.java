@@ -50,6 +50,6 @@ final class NodeRoutes {
                 routes.toArray(Route[]::new));
         Route served = concat(MonitoringRoutes.of(system, web), filter.around(all));
         return WebServer.serve(system, own, web.bindHost().orElse(own.host()), served)
-                .thenApply(binding -> Optional.of(own));
+                .thenApply(_ -> Optional.of(own));
     }
 }

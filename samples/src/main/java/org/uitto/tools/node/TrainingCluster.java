@@ -59,7 +59,7 @@ final class TrainingCluster implements AutoCloseable {
     long run(int rounds) throws InterruptedException, ExecutionException {
         for (String node : files.nodes()) {
             systems.add(ActorSystems.start(
-                    ActorSystems.load(files.configOf(node)), NodeGuardian.create(ACTORS, failure, line -> {})));
+                    ActorSystems.load(files.configOf(node)), NodeGuardian.create(ACTORS, failure, _ -> {})));
         }
         ActorSystem<Void> client = ActorSystems.startClient(
                 ConfigFactory.parseString(CLIENT_SETTINGS).withFallback(ActorSystems.load(files.clientConfig())));

@@ -129,13 +129,13 @@ class TransfersUnderFaultsTest {
         List<NodeId> leaders = new ArrayList<>();
         run.statuses()
                 .await(
-                        nodes.get(0),
+                        nodes.getFirst(),
                         Account.KEY.group(),
                         Duration.ofMillis(250),
                         Run.TIMEOUT,
                         hasLeader.and(
                                 replica -> leaders.add(replica.group().leader().orElseThrow())));
-        String leader = leaders.get(0).value();
+        String leader = leaders.getFirst().value();
         run.cluster().kill(leader);
         run.cluster().start(leader);
         run.statuses().await(leader, Account.KEY.group(), Duration.ofMillis(250), Run.TIMEOUT, hasLeader);

@@ -62,7 +62,7 @@ public final class BenchOrder extends ReplicatedBehavior<Write, Written, Text> {
         public Extension createExtension(ActorSystem<?> system) {
             List<Population> withView = system.settings().config().getEnumList(Population.class, WITH_VIEW);
             for (Population type : Population.values()) {
-                var entity = Entity.of(type.key(), context -> new BenchOrder());
+                var entity = Entity.of(type.key(), _ -> new BenchOrder());
                 ClusterSharding.get(system).init(withView.contains(type) ? entity.withViews(type.view()) : entity);
             }
             return new Extension() {};

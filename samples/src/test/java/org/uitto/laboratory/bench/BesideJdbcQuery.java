@@ -193,7 +193,7 @@ public final class BesideJdbcQuery {
         int pageSize = system.settings().config().getInt(plugin + ".max-buffer-size");
         List<Long> arrivalNanos = byTag(system, plugin, Offset.sequence(events / 2))
                 .take((long) JDBC_PAGES * pageSize + 1)
-                .map(envelope -> System.nanoTime())
+                .map(_ -> System.nanoTime())
                 .runWith(Sink.seq(), system)
                 .toCompletableFuture()
                 .join();
@@ -201,7 +201,7 @@ public final class BesideJdbcQuery {
         return report(
                 "JDBC on H2, pages of " + pageSize,
                 count,
-                Duration.ofNanos(arrivalNanos.get(count) - arrivalNanos.get(0)));
+                Duration.ofNanos(arrivalNanos.get(count) - arrivalNanos.getFirst()));
     }
 
     private static double report(String name, long count, Duration elapsed) {
@@ -226,13 +226,13 @@ public final class BesideJdbcQuery {
 
         @Override
         public Receive createReceiveRecover() {
-            return receiveBuilder().matchAny(event -> {}).build();
+            return receiveBuilder().matchAny(_ -> {}).build();
         }
 
         @Override
         public Receive createReceive() {
             return receiveBuilder()
-                    .match(String.class, event -> persist(new Tagged(event, Set.of(TAG)), stored -> permits.release()))
+                    .match(String.class, event -> persist(new Tagged(event, Set.of(TAG)), _ -> permits.release()))
                     .build();
         }
     }

@@ -79,7 +79,7 @@ final class BesideKryo implements AutoCloseable {
 
         @Override
         protected CommandHandler<Write, Written, Text> commandHandler() {
-            return (state, write) ->
+            return (_, write) ->
                     Effect().persist(new Written(write.payload())).thenReply(write.replyTo(), Text::writes);
         }
 
@@ -96,8 +96,8 @@ final class BesideKryo implements AutoCloseable {
         /** Runs with the settings in a file, until its standard input ends. */
         public static void main(String[] arguments) throws IOException {
             ClusterSharding sharding = ClusterSharding.get(start(new File(arguments[0])));
-            sharding.init(Entity.of(TextEntity.KEY, context -> new TextEntity()));
-            sharding.init(Entity.of(CborText.KEY, context -> new CborText()));
+            sharding.init(Entity.of(TextEntity.KEY, _ -> new TextEntity()));
+            sharding.init(Entity.of(CborText.KEY, _ -> new CborText()));
             System.in.readAllBytes();
             Runtime.getRuntime().halt(0);
         }
@@ -143,7 +143,7 @@ final class BesideKryo implements AutoCloseable {
     public static void main(String[] arguments) throws Exception {
         try (BesideKryo bench = new BesideKryo(Integer.parseInt(arguments[0]))) {
             bench.writeKryo()
-                    .thenCompose(first -> bench.writeCbor())
+                    .thenCompose(_ -> bench.writeCbor())
                     .toCompletableFuture()
                     .get();
             System.out.println("Warm-up: " + bench.compare(Duration.ofSeconds(Long.parseLong(arguments[1]))));

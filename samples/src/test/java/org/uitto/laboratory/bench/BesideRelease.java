@@ -104,9 +104,8 @@ final class BesideRelease {
         boolean isOnDisk = inFlight.stream().anyMatch(level -> level.endsWith("/disk"));
         try (Version older = new Version(Path.of(arguments[0]).toAbsolutePath(), hasEntities, isOnDisk);
                 Version newer = new Version(Path.of(arguments[1]).toAbsolutePath(), hasEntities, isOnDisk)) {
-            List<List<Turn[]>> pairs = inFlight.stream()
-                    .<List<Turn[]>>map(level -> new ArrayList<>())
-                    .toList();
+            List<List<Turn[]>> pairs =
+                    inFlight.stream().<List<Turn[]>>map(_ -> new ArrayList<>()).toList();
             for (int round = -Integer.parseInt(arguments[2]); round < Integer.parseInt(arguments[3]); round++) {
                 for (int level = 0; level < inFlight.size(); level++) {
                     Turn[] pair = new Turn[2];

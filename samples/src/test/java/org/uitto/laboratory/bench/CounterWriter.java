@@ -43,7 +43,7 @@ final class CounterWriter {
 
     /** The only argument is the configuration file. */
     public static void main(String[] arguments) throws Exception {
-        Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
+        Thread.currentThread().setUncaughtExceptionHandler((_, failure) -> {
             System.err.println("The benchmark's client failed: " + failure);
             Runtime.getRuntime().halt(1);
         });
@@ -78,7 +78,7 @@ final class CounterWriter {
                 EntityWorkload entities = new EntityWorkload(system, null);
                 for (int attempt = 1; attempt < MAX_START_ATTEMPTS; attempt++) {
                     if (entities.write(0)
-                            .handle((reply, failure) -> failure == null)
+                            .handle((_, failure) -> failure == null)
                             .toCompletableFuture()
                             .get()) {
                         break; // The nodes have started.
@@ -122,7 +122,7 @@ final class CounterWriter {
     private void next(Supplier<CompletionStage<?>> request, long endNanos, CountDownLatch over) {
         request.get()
                 .whenCompleteAsync(
-                        (value, failure) -> {
+                        (value, _) -> {
                             if (System.nanoTime() - endNanos > 0) {
                                 over.countDown();
                             } else {

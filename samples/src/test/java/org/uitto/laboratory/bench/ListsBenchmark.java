@@ -65,14 +65,14 @@ public final class ListsBenchmark {
             KEY,
             "by-time",
             1,
-            (id, article) -> List.of(View.row(Key.of(article.created, article.author), article.title)));
+            (_, article) -> List.of(View.row(Key.of(article.created, article.author), article.title)));
     private static final View<Article, String> BY_AUTHOR = View.of(
             KEY,
             "by-author",
             1,
-            (id, article) -> List.of(View.row(Key.of(article.author, article.created), article.title)));
+            (_, article) -> List.of(View.row(Key.of(article.author, article.created), article.title)));
     private static final View<Article, Done> BY_TAG =
-            View.of(KEY, "by-tag", 1, (id, article) -> List.of(View.row(Key.of(article.tag))));
+            View.of(KEY, "by-tag", 1, (_, article) -> List.of(View.row(Key.of(article.tag))));
 
     private record Query(String name, Function<Records<Article>, List<?>> ours, List<String> statements) {}
 

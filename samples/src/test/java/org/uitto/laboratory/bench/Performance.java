@@ -170,13 +170,13 @@ final class Performance {
         if (releasedJar.isPresent()) {
             printFirstMinute(startRelease());
         }
-        return systems.get(0);
+        return systems.getFirst();
     }
 
     private static void printFirstMinute(PerformanceCluster system) throws IOException {
         double[] rates = new double[6];
         for (int period = 0; period < rates.length; period++) {
-            rates[period] = CART_LOADS.get(0).runOn(system, 10_000).perSecond();
+            rates[period] = CART_LOADS.getFirst().runOn(system, 10_000).perSecond();
         }
         System.out.printf(
                 Locale.ROOT,
@@ -208,7 +208,7 @@ final class Performance {
 
     private void stopSystems() throws IOException {
         while (!systems.isEmpty()) {
-            systems.remove(0).close();
+            systems.removeFirst().close();
         }
     }
 
@@ -225,10 +225,10 @@ final class Performance {
         Map<Load, List<Round>> results = new LinkedHashMap<>();
         for (int round = 0; round < roundCount; round++) {
             for (Load load : loads) {
-                results.computeIfAbsent(load, added -> new ArrayList<>()).add(runRound(compared, load, round));
+                results.computeIfAbsent(load, _ -> new ArrayList<>()).add(runRound(compared, load, round));
             }
         }
-        PerformanceCluster first = compared.get(0);
+        PerformanceCluster first = compared.getFirst();
         StringBuilder header = new StringBuilder("| Command | In flight |");
         compared.forEach(
                 system -> header.append(' ').append(system.name()).append(system == first ? " |" : " | Ratio |"));
@@ -265,7 +265,7 @@ final class Performance {
 
     private void writeChart(Map<Load, List<Round>> results, PerformanceCluster other) throws IOException {
         Map<String, List<Chart.Point>> curves = new LinkedHashMap<>();
-        for (PerformanceCluster system : List.of(systems.get(0), other)) {
+        for (PerformanceCluster system : List.of(systems.getFirst(), other)) {
             curves.put(system.name(), curve(results, system));
         }
         Chart chart = new Chart(

@@ -100,13 +100,13 @@ final class PerformanceCluster implements AutoCloseable {
 
     /** Returns the number of the node that leads Uitto's carts. */
     int leader() throws IOException {
-        return ask("leader 127.0.0.1:" + ports.get(0)).get(0).intValue();
+        return ask("leader 127.0.0.1:" + ports.getFirst()).getFirst().intValue();
     }
 
     /** Kills a node, and returns the time until carts of all nodes have acknowledged a write. */
     long failoverMillis(int node) throws IOException {
         processes.get(node).destroyForcibly().onExit().join();
-        return ask("reach").get(0);
+        return ask("reach").getFirst();
     }
 
     @Override

@@ -54,7 +54,7 @@ final class PerformanceProcess {
 
         static void host(ActorSystem<?> system) {
             ClusterSharding.get(system)
-                    .init(Entity.of(TYPE.key(), context -> new BenchOrder()).withViews(TYPE.view()));
+                    .init(Entity.of(TYPE.key(), _ -> new BenchOrder()).withViews(TYPE.view()));
         }
 
         static void create(ActorSystem<?> client) {

@@ -69,7 +69,7 @@ final class ReplicatedPostgresql implements Closeable {
             if (!throughput.find()) {
                 throw new IOException("pgbench has printed no throughput:\n" + output);
             }
-            double[] millis = Files.readAllLines(MoreFiles.listFiles(logs).get(0)).stream()
+            double[] millis = Files.readAllLines(MoreFiles.listFiles(logs).getFirst()).stream()
                     .mapToDouble(line -> Long.parseLong(line.split(" ", -1)[2]) / 1e3)
                     .toArray();
             return new Turn(

@@ -44,8 +44,8 @@ final class RestartBenchmark {
     }
 
     private void compare(int articleCount, int roundCount, List<Path> jars) throws IOException {
-        var unusedEmpty = run(jars.get(0), folder.resolve("empty"), 0, 0);
-        var unusedFull = run(jars.get(0), folder.resolve("full"), 0, articleCount);
+        var unusedEmpty = run(jars.getFirst(), folder.resolve("empty"), 0, 0);
+        var unusedFull = run(jars.getFirst(), folder.resolve("full"), 0, articleCount);
         ListMultimap<Path, Start> empty = ArrayListMultimap.create();
         ListMultimap<Path, Start> full = ArrayListMultimap.create();
         for (int round = 0; round < roundCount; round++) {

@@ -56,7 +56,7 @@ final class RestartNode {
 
         @Override
         protected CommandHandler<Save, Event, Article> commandHandler() {
-            return (article, save) -> Effect().persist(save.event()).thenReply(save.replyTo(), after -> "saved");
+            return (_, save) -> Effect().persist(save.event()).thenReply(save.replyTo(), _ -> "saved");
         }
 
         @Override
@@ -76,14 +76,14 @@ final class RestartNode {
 
     /** Arguments: the settings, and the number of articles to add. Prints the articles, CPU milliseconds and live heap bytes at the first query. */
     public static void main(String[] arguments) throws InterruptedException {
-        Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
+        Thread.currentThread().setUncaughtExceptionHandler((_, failure) -> {
             System.err.println("The node of the restart benchmark failed: " + failure);
             Runtime.getRuntime().halt(1);
         });
         ClusterSharding sharding = ClusterSharding.get(ActorSystem.create(
                 Behaviors.empty(), "uitto", ConfigFactory.load(ConfigFactory.parseString(arguments[0]))));
-        View<Article, Summary> all = view("all", article -> List.of(""));
-        sharding.init(Entity.of(KEY, context -> new ArticleBehavior())
+        View<Article, Summary> all = view("all", _ -> List.of(""));
+        sharding.init(Entity.of(KEY, _ -> new ArticleBehavior())
                 .withViews(
                         all,
                         view("by-author", article -> List.of(article.summary().author())),
@@ -124,7 +124,7 @@ final class RestartNode {
                 KEY,
                 name,
                 1,
-                (id, article) -> prefixes.apply(article).stream()
+                (_, article) -> prefixes.apply(article).stream()
                         .map(prefix -> View.row(Key.of(prefix, article.summary().createdAt()), article.summary()))
                         .toList());
     }

@@ -165,7 +165,7 @@ final class ServiceBenchmark implements Callable<Integer> {
 
     /** A ratio is the throughput of the first system divided by the one before the ratio. */
     private void printTable() {
-        Service first = services.get(0);
+        Service first = services.getFirst();
         System.out.printf("%n| Load | Busy types |");
         services.forEach(service ->
                 System.out.printf(" %s (p50 / p99) |%s", service.name(), service.equals(first) ? "" : " Ratio |"));

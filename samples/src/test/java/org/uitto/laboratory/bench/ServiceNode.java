@@ -38,7 +38,7 @@ final class ServiceNode implements ServiceProcess.Application {
 
         @Override
         protected CommandHandler<Deposit, Deposited, Balance> commandHandler() {
-            return (balance, deposit) ->
+            return (_, deposit) ->
                     Effect().persist(new Deposited(deposit.cents())).thenReply(deposit.replyTo(), after -> after);
         }
 
@@ -58,7 +58,7 @@ final class ServiceNode implements ServiceProcess.Application {
         types = IntStream.range(0, typeCount)
                 .mapToObj(type -> EntityTypeKey.create(Deposit.class, "Wallet" + type))
                 .toList();
-        types.forEach(type -> sharding.init(Entity.of(type, context -> new Wallet())));
+        types.forEach(type -> sharding.init(Entity.of(type, _ -> new Wallet())));
     }
 
     /** Arguments: the settings and the number of types. */

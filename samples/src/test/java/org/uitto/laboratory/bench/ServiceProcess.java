@@ -74,7 +74,7 @@ final class ServiceProcess {
     private static CompletionStage<Boolean> untilDone(
             ActorSystem<?> system, Supplier<CompletionStage<?>> request, long startNanos) {
         return request.get()
-                .thenApply(reply -> true)
+                .thenApply(_ -> true)
                 .exceptionallyComposeAsync(
                         failure -> System.nanoTime() - startNanos < START_TIMEOUT.toNanos()
                                 ? untilDone(system, request, startNanos)

@@ -231,7 +231,7 @@ final class TpccBenchmark implements Callable<Integer> {
         String[] stored = cluster.askFirst(TpccNode.CHECK);
         long moreOrders = Long.parseLong(stored[0]);
         long morePayments = Long.parseLong(stored[1]);
-        for (String[] acknowledged : cluster.ask(node -> TpccNode.COUNTS)) {
+        for (String[] acknowledged : cluster.ask(_ -> TpccNode.COUNTS)) {
             moreOrders -= Long.parseLong(acknowledged[0]);
             morePayments -= Long.parseLong(acknowledged[1]);
         }

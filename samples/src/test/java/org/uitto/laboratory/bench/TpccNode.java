@@ -102,7 +102,7 @@ final class TpccNode implements ServiceProcess.Application {
                     ? transactions.read(Consistency.linearizable(), procedure)
                     : transactions.call(procedure);
         }
-        return result.thenApply(reply -> {
+        return result.thenApply(_ -> {
                     acknowledged.add(kind);
                     return true;
                 })

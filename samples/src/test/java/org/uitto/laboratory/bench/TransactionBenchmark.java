@@ -175,7 +175,7 @@ final class TransactionBenchmark implements Callable<Integer> {
                     load.form().name().toLowerCase(Locale.ROOT),
                     turn.figures(),
                     turn.failedCount());
-            printBest(load, turn, form -> true);
+            printBest(load, turn, _ -> true);
             printBest(load, turn, PgbenchTables.Form.BUILT_IN::equals);
             System.out.println();
         }

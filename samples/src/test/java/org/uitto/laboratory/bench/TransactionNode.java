@@ -135,12 +135,12 @@ final class TransactionNode implements ServiceProcess.Application {
 
         @Override
         protected CommandHandler<Booking, Booking, Booking> commandHandler() {
-            return (empty, booking) -> Effect().persist(booking);
+            return (_, booking) -> Effect().persist(booking);
         }
 
         @Override
         protected EventHandler<Booking, Booking> eventHandler() {
-            return (empty, booking) -> booking;
+            return (_, booking) -> booking;
         }
     }
 
@@ -160,8 +160,8 @@ final class TransactionNode implements ServiceProcess.Application {
         this.system = system;
         name = system.settings().config().getString("uitto.node");
         sharding = ClusterSharding.get(system);
-        List.of(ACCOUNT, TELLER, BRANCH).forEach(type -> sharding.init(Entity.of(type, context -> new Balance())));
-        sharding.init(Entity.of(HISTORY, context -> new History()));
+        List.of(ACCOUNT, TELLER, BRANCH).forEach(type -> sharding.init(Entity.of(type, _ -> new Balance())));
+        sharding.init(Entity.of(HISTORY, _ -> new History()));
         List.of(ACCOUNT_RECORD, TELLER_RECORD, BRANCH_RECORD)
                 .forEach(type -> sharding.init(Entity.of(type, context -> new RecordBehavior<Row>(context) {})));
         sharding.init(Entity.of(HISTORY_RECORD, context -> new RecordBehavior<Booking>(context) {}));

@@ -50,9 +50,9 @@ public final class UniqueKeysBenchmark {
 
         @Override
         public Extension createExtension(ActorSystem<?> system) {
-            ClusterSharding.get(system).init(Entity.of(PLAIN, context -> new BenchOrder()));
+            ClusterSharding.get(system).init(Entity.of(PLAIN, _ -> new BenchOrder()));
             ClusterSharding.get(system)
-                    .init(Entity.of(UNIQUE, context -> new BenchOrder()).withUnique(EMAIL));
+                    .init(Entity.of(UNIQUE, _ -> new BenchOrder()).withUnique(EMAIL));
             return new Extension() {};
         }
     }

@@ -147,7 +147,7 @@ public final class ViewsBenchmark {
     }
 
     private EntityWorkload workloadOf(Population type) {
-        return workloads.computeIfAbsent(type, absent -> new EntityWorkload(run.client(), cluster, type.key()));
+        return workloads.computeIfAbsent(type, _ -> new EntityWorkload(run.client(), cluster, type.key()));
     }
 
     @SuppressWarnings("AnnotateFormatMethod") // The annotation is no dependency.
@@ -172,7 +172,7 @@ public final class ViewsBenchmark {
             workloadOf(type).load(sizeOf(type), run::log);
             log("Created %,d entities of type %s on one node", sizeOf(type), type);
         }
-        snapshot(cluster.nodes().get(0));
+        snapshot(cluster.nodes().getFirst());
         changeMembers(grow);
         awaitCaughtUp();
         for (Population type : Population.values()) {
@@ -215,7 +215,7 @@ public final class ViewsBenchmark {
         if (!holds) {
             throw new TimeoutException("The nodes did not get ready");
         }
-        return found.get(0);
+        return found.getFirst();
     }
 
     private void awaitCaughtUp() throws Exception {
@@ -238,7 +238,7 @@ public final class ViewsBenchmark {
                         .mapToInt(view -> view.builtPercent())
                         .summaryStatistics())
                 .filter(built -> built.getCount() > 0 && built.getSum() >= (long) percent * replicaCount)
-                .map(built -> run.seconds()));
+                .map(_ -> run.seconds()));
     }
 
     /** Restarts all nodes with the views of these types, and times the first from when a node reports it. */
@@ -269,7 +269,7 @@ public final class ViewsBenchmark {
                 build.seconds(),
                 build.secondHalfSeconds(),
                 build.peakMebibytes(),
-                NodeFootprint.heapMebibytes(cluster, cluster.nodes().get(0)));
+                NodeFootprint.heapMebibytes(cluster, cluster.nodes().getFirst()));
         awaitCaughtUp();
         return build;
     }
@@ -394,7 +394,7 @@ public final class ViewsBenchmark {
     /** Runs each load for {@code total}, in turns, and returns their latencies in nanoseconds. */
     private List<Histogram> alternate(List<Supplier<CompletionStage<?>>> loads, int inFlight, Duration total)
             throws Exception {
-        List<Histogram> latencies = loads.stream().map(load -> new Histogram(3)).toList();
+        List<Histogram> latencies = loads.stream().map(_ -> new Histogram(3)).toList();
         for (int turn = 0; turn < ROUNDS * loads.size(); turn++) {
             int load = turn % loads.size();
             latencies.get(load).add(measure(loads.get(load), inFlight, total.dividedBy(ROUNDS)));

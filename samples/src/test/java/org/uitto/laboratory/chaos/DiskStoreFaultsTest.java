@@ -253,7 +253,7 @@ class DiskStoreFaultsTest {
                     if (Files.readString(file.toPath(), ISO_8859_1).contains(text)) {
                         found.add(file);
                     }
-                } catch (NoSuchFileException e) {
+                } catch (NoSuchFileException _) {
                     // The node has just deleted it.
                 }
             }

@@ -79,7 +79,7 @@ final class MixedCluster implements AutoCloseable {
         Raft.get(load.system())
                 .operations()
                 .transferLeadership(actor.id(), Optional.of(new NodeId(leader)), Duration.ofSeconds(5))
-                .handle((outcome, failure) -> false)
+                .handle((_, _) -> false)
                 .toCompletableFuture()
                 .join();
         return false;
@@ -89,7 +89,7 @@ final class MixedCluster implements AutoCloseable {
         return Raft.get(load.system())
                 .operations()
                 .status(actor.id(), nodes.contact(node), Duration.ofSeconds(2))
-                .handle((status, failure) -> Optional.ofNullable(status))
+                .handle((status, _) -> Optional.ofNullable(status))
                 .toCompletableFuture()
                 .join();
     }

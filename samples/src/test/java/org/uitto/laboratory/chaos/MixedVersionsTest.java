@@ -246,9 +246,9 @@ class MixedVersionsTest {
             if (!released.isEmpty() && !current.isEmpty()) {
                 boolean isUpdate = mixes < 2;
                 if (mixes % 2 == 0) {
-                    lead(current.get(0), released.get(released.size() - 1), isUpdate);
+                    lead(current.getFirst(), released.getLast(), isUpdate);
                 } else {
-                    lead(released.get(0), current.get(current.size() - 1), isUpdate);
+                    lead(released.getFirst(), current.getLast(), isUpdate);
                 }
                 mixes++;
             }

@@ -195,7 +195,7 @@ class SmallHeapTest {
         void delete(int count) throws Exception {
             List<CompletableFuture<Boolean>> deletions = new ArrayList<>();
             while (deletions.size() < count) {
-                deletions.add(entity(ids.remove(ids.size() - 1)).delete(TIMEOUT).toCompletableFuture());
+                deletions.add(entity(ids.removeLast()).delete(TIMEOUT).toCompletableFuture());
             }
             for (CompletableFuture<Boolean> deletion : deletions) {
                 assertTrue(deletion.get());
@@ -214,7 +214,7 @@ class SmallHeapTest {
                 return waitAtMost(TIMEOUT)
                         .pollInterval(Duration.ofMillis(100))
                         .ignoreException(ExecutionException.class)
-                        .until(request, reply -> true);
+                        .until(request, _ -> true);
             } catch (ConditionTimeoutException e) {
                 throw new AssertionError(cluster.lastOutput(), e);
             }

@@ -91,7 +91,7 @@ public final class Browser implements AutoCloseable {
             try {
                 open(url);
                 return text("document.title").contains("Uitto");
-            } catch (WebDriverException e) {
+            } catch (WebDriverException _) {
                 return false;
             }
         });
@@ -127,7 +127,7 @@ public final class Browser implements AutoCloseable {
         await(expression, () -> {
             try {
                 return Boolean.TRUE.equals(run("return Boolean(" + expression + ")"));
-            } catch (JavascriptException | StaleElementReferenceException e) {
+            } catch (JavascriptException | StaleElementReferenceException _) {
                 return false; // Not yet.
             }
         });
@@ -137,7 +137,7 @@ public final class Browser implements AutoCloseable {
     void await(String what, BooleanSupplier condition) {
         try {
             waitAtMost(TIMEOUT).pollInterval(Duration.ofMillis(50)).until(condition::getAsBoolean);
-        } catch (ConditionTimeoutException e) {
+        } catch (ConditionTimeoutException _) {
             String page = text("document.body.innerText") + "\nIts console: " + errors();
             fail("Timed out on " + driver.getCurrentUrl() + " waiting for: " + what + "\nPage text: "
                     + page.replaceAll("[^\\p{ASCII}]", "?")); // Non-ASCII characters made the test runner hang.

@@ -77,8 +77,8 @@ class PagesTest {
                         .toCompletableFuture())
                 .toList()
                 .stream()
-                .map(asked -> asked.handle((status, failure) -> Optional.ofNullable(status))
-                        .join())
+                .map(asked ->
+                        asked.handle((status, _) -> Optional.ofNullable(status)).join())
                 .flatMap(Optional::stream)
                 .toList();
     }
@@ -156,7 +156,7 @@ class PagesTest {
                     leader(ROOM).ifPresent(leaders::add);
                     return !leaders.isEmpty();
                 });
-                String leader = leaders.get(0);
+                String leader = leaders.getFirst();
                 cluster().kill(leader);
                 a.await("a leader other than " + leader, () -> leader(ROOM).isPresent());
                 cluster().start(leader);

@@ -19,6 +19,6 @@ class QueueRunTest {
                 Run.execute(QueueRun.newCluster(), lines::add, run -> new QueueRun(run, new QueueRun.Plan(3, 2, 3)));
 
         assertEquals(0, exitCode, lines::toString);
-        assertTrue(lines.get(lines.size() - 1).matches("verdict: ok kills=3 .* done=[1-9].*"), lines::toString);
+        assertTrue(lines.getLast().matches("verdict: ok kills=3 .* done=[1-9].*"), lines::toString);
     }
 }

@@ -51,7 +51,7 @@ final class ChatClient implements AutoCloseable, WebSocket.Listener {
         assertNotNull(open);
         try {
             sending.join();
-        } catch (CompletionException e) {
+        } catch (CompletionException _) {
             return;
         }
         sending = open.sendText(text, true);
@@ -81,7 +81,7 @@ final class ChatClient implements AutoCloseable, WebSocket.Listener {
     /** Waits until {@code last} has arrived and returns all chat texts received. */
     List<String> texts(String last) {
         while (!texts().contains(last)) {
-            awaitThat(last, message -> true);
+            awaitThat(last, _ -> true);
         }
         return texts();
     }

@@ -71,8 +71,8 @@ class HostileBrowserTest {
             askWithRetries(system, counter);
             Poster poster = new Poster(browser);
             long liveBefore = liveBytes();
-            phase("warm-up", system, counter, poster, over -> 0);
-            phase("before", system, counter, poster, over -> 0);
+            phase("warm-up", system, counter, poster, _ -> 0);
+            phase("before", system, counter, poster, _ -> 0);
             phase("10 MB in one message, one after the other", system, counter, poster, this::tenMegabytes);
             phase("10,000 messages at once, again and again", system, counter, poster, this::flood);
             phase("50 that ask for much and never read", system, counter, poster, over -> nonReaders(over, 50, false));
@@ -82,7 +82,7 @@ class HostileBrowserTest {
                     counter,
                     poster,
                     over -> nonReaders(over, 100, true));
-            phase("after", system, counter, poster, over -> 0);
+            phase("after", system, counter, poster, _ -> 0);
             browser.close();
             assertTrue(liveBytes() - liveBefore < 100_000_000, "the live heap of the attacked node has grown");
         } finally {
@@ -121,7 +121,7 @@ class HostileBrowserTest {
                             client.awaitThat("a leader of the lobby", message -> hasLeader(message));
                             return client;
                         },
-                        client -> true);
+                        _ -> true);
     }
 
     private static boolean hasLeader(JsonNode message) {
@@ -255,7 +255,7 @@ class HostileBrowserTest {
                     if (!isClusterPage) {
                         one.send("{\"t\":\"history\",\"room\":\"lobby\",\"before\":1000000}");
                     }
-                } catch (IOException e) {
+                } catch (IOException _) {
                     one.close();
                     nonReaders.remove(one);
                 }

@@ -23,7 +23,7 @@ final class Containerfile {
     private Containerfile(Stream<String> lines) {
         lines.filter(line -> !line.isBlank() && !line.startsWith("#")).forEach(line -> {
             String[] parts = line.split(" ", 2);
-            instructions.computeIfAbsent(parts[0], missing -> new ArrayList<>()).add(parts[1]);
+            instructions.computeIfAbsent(parts[0], _ -> new ArrayList<>()).add(parts[1]);
         });
     }
 
@@ -41,7 +41,7 @@ final class Containerfile {
         if (all.size() != 1) {
             throw new AssertionError(FILE + " must have exactly one " + instruction + ", but has " + all);
         }
-        return all.get(0);
+        return all.getFirst();
     }
 
     /** Returns the container's default command. */

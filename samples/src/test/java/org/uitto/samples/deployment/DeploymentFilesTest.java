@@ -205,7 +205,7 @@ class DeploymentFilesTest {
         Matcher name = Pattern.compile("<finalName>(.*)</finalName>").matcher(Files.readString(Path.of("pom.xml")));
         assertTrue(name.find());
         List<String> copied = List.of(image.single("COPY").split(" ", -1));
-        String directory = copied.get(copied.size() - 1);
+        String directory = copied.getLast();
         List<String> command = image.command();
 
         assertEquals(
@@ -214,7 +214,7 @@ class DeploymentFilesTest {
                         "config/uitto-java",
                         "config/small-machine.options"),
                 copied.subList(0, copied.size() - 1));
-        assertEquals(directory + "uitto-java", command.get(0));
+        assertEquals(directory + "uitto-java", command.getFirst());
         assertEquals(directory + name.group(1) + ".jar", command.get(command.indexOf("-jar") + 1));
         assertEquals(
                 portOf("uitto") + " " + portOf("web"), image.single("EXPOSE"), "the ports are those of the manifest");
@@ -226,7 +226,7 @@ class DeploymentFilesTest {
         List<String> service = List.of(inService("ExecStart").split(" ", -1));
         List<String> command = image.command();
 
-        assertEquals(command.get(0), service.get(0));
+        assertEquals(command.getFirst(), service.getFirst());
         assertEquals(command.subList(command.indexOf("-jar"), command.size()), service.subList(1, service.size()));
     }
 

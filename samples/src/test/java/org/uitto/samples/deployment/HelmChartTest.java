@@ -112,7 +112,7 @@ class HelmChartTest {
                 assertFalse(kubelet.outputOf("load").contains("retiring"));
 
                 scale(kubernetes, kubelet, 3);
-                String job = kubelet.outputOf(kubelet.started.get(kubelet.started.size() - 1));
+                String job = kubelet.outputOf(kubelet.started.getLast());
                 System.out.println(job);
                 assertTrue(job.contains("can be stopped") && !job.contains("may still have data"), job);
                 awaitVoters(kubelet, load, 3);

@@ -101,7 +101,7 @@ final class Kubelet implements AutoCloseable {
             HttpRequest request =
                     HttpRequest.newBuilder(probe).timeout(Duration.ofSeconds(3)).build();
             return http.send(request, BodyHandlers.discarding()).statusCode() == 200;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -163,9 +163,9 @@ class LauncherTest {
         assertNotEquals(first, start());
         List<String> trainings = Files.readAllLines(folder.resolve("trainings"));
         assertEquals(1, trainings.size());
-        assertTrue(trainings.get(0).startsWith("training with [] "), trainings.get(0));
-        assertTrue(trainings.get(0).endsWith(" -cp my app.jar com.example.Training quick"), trainings.get(0));
-        assertFalse(trainings.get(0).contains("-Xmx1g"));
+        assertTrue(trainings.getFirst().startsWith("training with [] "), trainings.getFirst());
+        assertTrue(trainings.getFirst().endsWith(" -cp my app.jar com.example.Training quick"), trainings.getFirst());
+        assertFalse(trainings.getFirst().contains("-Xmx1g"));
     }
 
     @Test

@@ -80,7 +80,7 @@ final class Pods implements AutoCloseable {
         writeJar(jar);
         Files.copy(
                 Path.of("../config/uitto-java"),
-                below(root, command.get(0)),
+                below(root, command.getFirst()),
                 StandardCopyOption.COPY_ATTRIBUTES,
                 StandardCopyOption.REPLACE_EXISTING);
     }
@@ -178,7 +178,7 @@ final class Pods implements AutoCloseable {
                             .send(request, HttpResponse.BodyHandlers.discarding())
                             .statusCode()
                     == 200;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -224,6 +224,6 @@ class ArtifactsByMavenTest {
     }
 
     private static String dependencyOn(String artifact) {
-        return dependenciesOf("redis").get(0).replace("uitto-redis", artifact);
+        return dependenciesOf("redis").getFirst().replace("uitto-redis", artifact);
     }
 }

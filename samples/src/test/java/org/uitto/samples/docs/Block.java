@@ -102,7 +102,7 @@ public record Block(String page, int line, String language, String text, String 
         if (found.size() != 1) {
             throw new AssertionError("Expected one block of " + page + ", but " + found.size() + " contain: " + part);
         }
-        return found.get(0);
+        return found.getFirst();
     }
 
     /** Returns the first line that contains {@code part}. */

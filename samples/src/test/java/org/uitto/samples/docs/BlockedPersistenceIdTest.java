@@ -69,7 +69,7 @@ class BlockedPersistenceIdTest {
             return newSignalHandlerBuilder()
                     .onSignal(
                             RecoveryFailed.class,
-                            (state, failed) -> result.complete(failed.failure().toString()))
+                            (_, failed) -> result.complete(failed.failure().toString()))
                     .build();
         }
     }
@@ -84,7 +84,7 @@ class BlockedPersistenceIdTest {
             assertTrue(refusal.contains("--discard"), refusal);
 
             DocumentedCommand discard =
-                    DocumentedCommand.of(Block.with(PAGE, "--discard")).get(0);
+                    DocumentedCommand.of(Block.with(PAGE, "--discard")).getFirst();
             discard.assertPrinted(run(checkout, discard.command()));
             assertEquals("tea bread", startAndAdd("bread"));
             assertEquals("tea bread", startAndAdd());

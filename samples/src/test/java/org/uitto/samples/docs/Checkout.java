@@ -117,7 +117,7 @@ final class Checkout implements AutoCloseable {
 
     private String withFreePorts(String text) {
         return PORT.matcher(text)
-                .replaceAll(port -> freePorts.computeIfAbsent(port.group(), missing -> {
+                .replaceAll(port -> freePorts.computeIfAbsent(port.group(), _ -> {
                     String free;
                     do {
                         free = String.valueOf(LoopbackPorts.one());

@@ -38,7 +38,7 @@ public record DocumentedCommand(String command, String output) {
             if (line.startsWith(PROMPT)) {
                 all.add(new DocumentedCommand(line.substring(PROMPT.length()), ""));
             } else {
-                DocumentedCommand last = all.remove(all.size() - 1);
+                DocumentedCommand last = all.removeLast();
                 all.add(new DocumentedCommand(last.command, last.output + line + "\n"));
             }
         }

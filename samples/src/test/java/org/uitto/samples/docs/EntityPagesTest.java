@@ -62,8 +62,7 @@ class EntityPagesTest {
 
         @Override
         public CommandHandler<Save, State> commandHandler() {
-            return (state, save) ->
-                    Effect().persist(new State(save.text())).thenReply(save.replyTo(), after -> Done.done());
+            return (_, save) -> Effect().persist(new State(save.text())).thenReply(save.replyTo(), _ -> Done.done());
         }
 
         @Override
@@ -102,7 +101,7 @@ class EntityPagesTest {
 
     @Test
     void theStreamPrintsTheDepositsInOrder() {
-        sharding.init(Entity.of(Wallet.KEY, context -> new Wallet()));
+        sharding.init(Entity.of(Wallet.KEY, _ -> new Wallet()));
         deposit("anna", 100);
         deposit("bert", 250);
         deposit("anna", 50);
@@ -127,7 +126,7 @@ class EntityPagesTest {
 
     @Test
     void aStreamThatStartsNowHasOnlyTheLaterDeposits() {
-        sharding.init(Entity.of(Wallet.KEY, context -> new Wallet()));
+        sharding.init(Entity.of(Wallet.KEY, _ -> new Wallet()));
         deposit("anna", 100);
 
         Events events = Events.of(system);

@@ -116,11 +116,11 @@ class GuideExamplesTest {
                     .forAnyState()
                     .onCommand(
                             Pay.class,
-                            (balance, pay) -> Effect()
+                            (_, pay) -> Effect()
                                     .persist(new Changed(-pay.cents()))
                                     .thenSend(KEY, pay.to(), new Credit(pay.cents()))
                                     .thenReply(pay.replyTo(), after -> after))
-                    .onCommand(Credit.class, (balance, credit) -> Effect().persist(new Changed(credit.cents())))
+                    .onCommand(Credit.class, (_, credit) -> Effect().persist(new Changed(credit.cents())))
                     .onCommand(Get.class, (balance, get) -> Effect().reply(get.replyTo(), balance))
                     .build();
         }
@@ -145,7 +145,7 @@ class GuideExamplesTest {
     @Test
     void aShowRefusesTooManySeatsAndIsReadAtEachLevel() {
         ClusterSharding sharding = ClusterSharding.get(system);
-        sharding.init(Entity.of(Show.KEY, context -> new Show()));
+        sharding.init(Entity.of(Show.KEY, _ -> new Show()));
         var hamlet = sharding.entityRefFor(Show.KEY, "hamlet");
 
         for (int seats : List.of(6, 6, 3)) {
@@ -189,7 +189,7 @@ class GuideExamplesTest {
     @Test
     void aPaymentReachesTheOtherPurse() {
         ClusterSharding sharding = ClusterSharding.get(system);
-        sharding.init(Entity.of(Purse.KEY, context -> new Purse()));
+        sharding.init(Entity.of(Purse.KEY, _ -> new Purse()));
         var anna = sharding.entityRefFor(Purse.KEY, "anna");
         var bert = sharding.entityRefFor(Purse.KEY, "bert");
 

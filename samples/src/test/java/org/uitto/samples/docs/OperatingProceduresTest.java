@@ -96,7 +96,7 @@ class OperatingProceduresTest {
                 "config/uitto groups --timeout 2" + CLIENT,
                 groups -> groups.text().contains("a b d"));
         DocumentedCommand shown =
-                DocumentedCommand.of(block("repair", "config/uitto nodes")).get(0);
+                DocumentedCommand.of(block("repair", "config/uitto nodes")).getFirst();
         await(shown.command(), nodes -> shown.matches(nodes.text()));
         checkout.stop("a");
         assertAdditionGives(10); // It needs the vote of d.

@@ -108,7 +108,7 @@ class ProjectionsPageTest {
         var operations = Raft.get(system).operations();
         for (int i = 0; i < 5; i++) {
             add("anna", "fig", 1);
-            join(operations.takeSnapshot(Cart.KEY.group(), operations.contacts().get(0), TIMEOUT));
+            join(operations.takeSnapshot(Cart.KEY.group(), operations.contacts().getFirst(), TIMEOUT));
         }
         join(management.resume(id));
         add("anna", "egg", 9);

@@ -92,9 +92,9 @@ class ReadmeTest {
                     Wallet.KEY,
                     "by-balance",
                     1,
-                    (id, balance) -> List.of(View.row(Key.of(balance.cents()), balance.cents())));
+                    (_, balance) -> List.of(View.row(Key.of(balance.cents()), balance.cents())));
             ClusterSharding sharding = ClusterSharding.get(system);
-            sharding.init(Entity.of(Wallet.KEY, context -> new Wallet()).withViews(byBalance));
+            sharding.init(Entity.of(Wallet.KEY, _ -> new Wallet()).withViews(byBalance));
             sharding.init(Entity.of(Order.KEY, context -> new RecordBehavior<Order>(context) {}));
             // This deposit also waits for the node to start, which can take long on a busy machine.
             join(sharding.entityRefFor(Wallet.KEY, "bert")

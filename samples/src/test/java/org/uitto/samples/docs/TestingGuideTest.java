@@ -46,7 +46,7 @@ class TestingGuideTest {
     @Test
     void theKitReportsTheMistake() {
         var kit = ReplicatedTestKit.of("show", FaultyShow::new)
-                .commands((random, replyTo) -> new Book(6, replyTo.narrow()))
+                .commands((_, replyTo) -> new Book(6, replyTo.narrow()))
                 .faults(Faults.random())
                 .seeds(1, 10);
 

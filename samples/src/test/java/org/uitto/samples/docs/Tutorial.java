@@ -35,7 +35,7 @@ final class Tutorial {
     /** Replaces each of the page's ports in {@code text}, always by the same free one. */
     String withFreePorts(String text) {
         return PORT.matcher(text)
-                .replaceAll(port -> ports.computeIfAbsent(port.group(), page -> String.valueOf(LoopbackPorts.one())));
+                .replaceAll(port -> ports.computeIfAbsent(port.group(), _ -> String.valueOf(LoopbackPorts.one())));
     }
 
     /** Returns the option that moves the single node, whose port is a default, to a free one. */

@@ -63,10 +63,10 @@ class TutorialByMavenTest {
                         .find(),
                 tests);
         String one =
-                commands("compile exec:java -Dexec.mainClass=com.example.Node").get(0);
+                commands("compile exec:java -Dexec.mainClass=com.example.Node").getFirst();
         runNodes(maven, project, List.of(one + " " + tutorial.freePortOption()));
         List<String> three = commands("NODE=a");
-        maven.run(project, three.get(0));
+        maven.run(project, three.getFirst());
         runNodes(maven, project, three.subList(1, three.size()));
 
         long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);

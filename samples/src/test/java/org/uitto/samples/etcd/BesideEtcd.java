@@ -97,7 +97,7 @@ final class BesideEtcd {
                 running.decrementAndGet();
                 return;
             }
-            put().whenComplete((response, failure) -> {
+            put().whenComplete((_, failure) -> {
                 if (failure == null && System.nanoTime() < endNanos) {
                     latencies.recordValue(System.nanoTime() - sentNanos);
                 }
@@ -198,7 +198,7 @@ final class BesideEtcd {
                                 .get(5, TimeUnit.SECONDS);
                         members.add(status.getHeader().getMemberId());
                         leaders.add(status.getLeader());
-                    } catch (ExecutionException | TimeoutException e) {
+                    } catch (ExecutionException | TimeoutException _) {
                         leaders.add(0L); // The node is not up yet.
                     }
                 }

@@ -179,7 +179,7 @@ class ClientTlsTest {
                         () -> HttpClient.newHttpClient()
                                 .send(scrape, HttpResponse.BodyHandlers.ofString())
                                 .body(),
-                        body -> true);
+                        _ -> true);
         Matcher sample = EXPIRY.matcher(metrics);
         assertTrue(sample.find(), metrics);
         return (long) Double.parseDouble(sample.group(1));

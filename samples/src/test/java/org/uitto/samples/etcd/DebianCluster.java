@@ -24,7 +24,7 @@ final class DebianCluster implements BesideEtcd.Nodes {
 
     private static List<String> addresses() {
         return IntStream.range(0, COUNT)
-                .mapToObj(i -> "http://127.0.0.1:" + LoopbackPorts.one())
+                .mapToObj(_ -> "http://127.0.0.1:" + LoopbackPorts.one())
                 .toList();
     }
 

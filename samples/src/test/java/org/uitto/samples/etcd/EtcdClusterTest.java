@@ -48,7 +48,7 @@ class EtcdClusterTest {
                 Client client = Client.builder().endpoints(nodes.endpoints()).build()) {
             KV kv = client.getKVClient();
             long lease = client.getLeaseClient().grant(20).get().getID();
-            client.getLeaseClient().keepAlive(lease, Observers.observer(response -> {}));
+            client.getLeaseClient().keepAlive(lease, Observers.observer(_ -> {}));
             PutOption leased = PutOption.builder().withLeaseId(lease).build();
             long first =
                     kv.put(bytes("alive"), bytes("1"), leased).get().getHeader().getRevision();

@@ -78,7 +78,7 @@ final class EtcdProcesses implements AutoCloseable {
                                 output.append(line).append('\n');
                             }
                         }
-                    } catch (IOException e) {
+                    } catch (IOException _) {
                         // The process was killed.
                     }
                     ready.completeExceptionally(new IOException("A node has exited: " + output));

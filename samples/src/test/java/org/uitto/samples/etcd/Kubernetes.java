@@ -85,7 +85,7 @@ public final class Kubernetes implements AutoCloseable {
         try {
             waitAtMost(START_TIMEOUT)
                     .pollInterval(Duration.ofMillis(250))
-                    .failFast(() -> !processes.get(0).isAlive())
+                    .failFast(() -> !processes.getFirst().isAlive())
                     .until(() -> status("GET", "/readyz", "") == 200
                             && status("GET", "/api/v1/namespaces/default", "") == 200);
         } catch (ConditionTimeoutException | TerminalFailureException e) {
@@ -127,7 +127,7 @@ public final class Kubernetes implements AutoCloseable {
         try {
             return http.send(request(method, path, body), BodyHandlers.discarding())
                     .statusCode();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return 0;
         }
     }

@@ -43,7 +43,7 @@ class NodeRoutesTest {
     private boolean isReady() throws Exception {
         try {
             return get("/ready").startsWith("200 ");
-        } catch (ConnectException e) {
+        } catch (ConnectException _) {
             return false;
         }
     }

@@ -87,7 +87,7 @@ final class Patroni implements AutoCloseable {
                                     HttpResponse.BodyHandlers.discarding())
                             .statusCode()
                     == 200;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -102,7 +102,8 @@ final class Patroni implements AutoCloseable {
         List<ProcessHandle> all = process.descendants().toList();
         Path pidFile = folder.resolve("data/postmaster.pid"); // The server is not a child process of Patroni.
         if (Files.exists(pidFile)) {
-            ProcessHandle.of(Long.parseLong(Files.readAllLines(pidFile).get(0).trim()))
+            ProcessHandle.of(Long.parseLong(
+                            Files.readAllLines(pidFile).getFirst().trim()))
                     .ifPresent(server -> {
                         List<ProcessHandle> workers = server.descendants().toList();
                         server.destroyForcibly();

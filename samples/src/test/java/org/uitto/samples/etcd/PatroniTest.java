@@ -82,7 +82,7 @@ class PatroniTest {
         try (Connection connection = DriverManager.getConnection(node.url());
                 ResultSet answer = connection.createStatement().executeQuery("select not pg_is_in_recovery()")) {
             return answer.next() && answer.getBoolean(1);
-        } catch (SQLException e) {
+        } catch (SQLException _) {
             return false; // The server is still starting.
         }
     }

@@ -109,7 +109,7 @@ public final class SnapshotFuzzTarget implements FuzzTarget {
         Store imported;
         try {
             imported = SnapshotImporter.load(open(input), LIMITS);
-        } catch (InvalidSnapshotException e) {
+        } catch (InvalidSnapshotException _) {
             return false;
         }
         Store again = SnapshotImporter.load(open(export(imported)), LIMITS);

@@ -75,7 +75,7 @@ public final class BackupFuzzTarget implements FuzzTarget {
         try {
             BackupSummary.of(file);
             return true;
-        } catch (UnusableBackupException e) {
+        } catch (UnusableBackupException _) {
             return false;
         }
     }

@@ -56,7 +56,7 @@ public final class LuaDecoderFuzzTarget implements FuzzTarget {
         try {
             decoder.accept(input, LIMITS);
             return true;
-        } catch (ScriptException e) {
+        } catch (ScriptException _) {
             return false;
         }
     }

@@ -60,13 +60,13 @@ final class DeletingWriter extends AbstractPersistentActor {
     public Receive createReceiveRecover() {
         return receiveBuilder()
                 .match(String.class, replayed::add)
-                .match(RecoveryCompleted.class, completed -> write())
+                .match(RecoveryCompleted.class, _ -> write())
                 .build();
     }
 
     private void write() {
         steps.add("recovered " + lastSequenceNr() + " " + replayed);
-        persistAll(Collections.nCopies(EVENTS, "event"), event -> {
+        persistAll(Collections.nCopies(EVENTS, "event"), _ -> {
             if (lastSequenceNr() % EVENTS == 0) {
                 steps.add("written " + lastSequenceNr());
                 deleteMessages(lastSequenceNr());

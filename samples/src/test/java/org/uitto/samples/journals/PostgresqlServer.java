@@ -161,7 +161,7 @@ public final class PostgresqlServer implements AutoCloseable {
                         FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName(user));
                 // Unlike runuser, setpriv execs the command, so the process id is the server's.
                 return List.of("setpriv", "--reuid=" + user, "--clear-groups", "--");
-            } catch (UserPrincipalNotFoundException e) {
+            } catch (UserPrincipalNotFoundException _) {
                 // Try the next user.
             }
         }
@@ -200,7 +200,7 @@ public final class PostgresqlServer implements AutoCloseable {
                     .ignoreExceptionsInstanceOf(SQLException.class)
                     .untilAsserted(() -> connect(ADMINISTRATOR, "postgres").close());
             return true;
-        } catch (ConditionTimeoutException | TerminalFailureException e) {
+        } catch (ConditionTimeoutException | TerminalFailureException _) {
             return false;
         }
     }
@@ -266,7 +266,7 @@ public final class PostgresqlServer implements AutoCloseable {
             if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 process.destroyForcibly().waitFor();
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             process.destroyForcibly();
             Thread.currentThread().interrupt();
         }

@@ -33,12 +33,12 @@ final class FormerAccount extends EventSourcedBehavior<FormerAccount.Pay, Object
                 .forAnyState()
                 .onCommand(
                         Pay.class,
-                        (balance, pay) -> Effect()
+                        (_, pay) -> Effect()
                                 .persist(pay.amounts().stream()
                                         .map(FormerAccount::event)
                                         .toList())
                                 .thenStop()
-                                .thenReply(pay.replyTo(), after -> Done.getInstance()))
+                                .thenReply(pay.replyTo(), _ -> Done.getInstance()))
                 .build();
     }
 

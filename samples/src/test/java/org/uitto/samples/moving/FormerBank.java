@@ -23,7 +23,7 @@ final class FormerBank implements AutoCloseable {
 
     FormerBank(Path folder) {
         this.system = ActorSystem.create(
-                Behaviors.setup(context -> SpawnProtocol.create()),
+                Behaviors.setup(_ -> SpawnProtocol.create()),
                 "former",
                 ConfigFactory.parseString("""
                                 pekko.persistence.journal.plugin = jdbc-journal

@@ -137,7 +137,7 @@ class MovedAccountsTest {
         get(translated(EntityImport.of(node, Account.KEY, "jdbc-read-journal")).finish());
         ActorSystem<Void> system = node;
         ProjectionId id = ProjectionId.of("balances", "all");
-        var ignoring = startProjection(id, "ignoring", event -> {});
+        var ignoring = startProjection(id, "ignoring", _ -> {});
 
         var journal = PersistenceQuery.get(system)
                 .getReadJournalFor(ReplicatedReadJournal.class, ReplicatedReadJournal.Identifier());
@@ -168,7 +168,7 @@ class MovedAccountsTest {
                         EventSourcedProvider.<Object>eventsBySlices(
                                 node, ReplicatedReadJournal.Identifier(), "Account", 0, 1023),
                         () -> new Transaction(database),
-                        () -> JdbcHandler.fromFunction((session, envelope) -> {
+                        () -> JdbcHandler.fromFunction((_, envelope) -> {
                             handler.accept(envelope.event());
                         }),
                         node)),

@@ -96,13 +96,13 @@ class ApplicationsTest {
     private boolean isServing(String node) {
         try (Jedis client = client(node)) {
             return client.dbSize() >= 0;
-        } catch (JedisException e) {
+        } catch (JedisException _) {
             return false; // The node has not started, or there is no leader yet.
         }
     }
 
     private String leader() {
-        try (Jedis client = client(LocalCluster.NODES.get(0))) {
+        try (Jedis client = client(LocalCluster.NODES.getFirst())) {
             String address = String.join(":", client.sentinelGetMasterAddrByName("redis"));
             return LocalCluster.NODES.stream()
                     .filter(node -> cluster.redis(node).equals(address))
@@ -149,7 +149,7 @@ class ApplicationsTest {
                                     .waitFor()
                             == 0,
                     message);
-        } catch (IOException e) {
+        } catch (IOException _) {
             assumeTrue(false, message);
         }
     }
@@ -272,7 +272,7 @@ class ApplicationsTest {
             do {
                 lock.unlock();
             } while (lock.isHeldByCurrentThread());
-        } catch (RedisException e) {
+        } catch (RedisException _) {
             LockSupport.parkNanos(100_000_000); // The connection was lost in the failover.
         }
     }
@@ -281,7 +281,7 @@ class ApplicationsTest {
     @Tag("long")
     void slowScriptsCauseNoElection() {
         try (Jedis client = client(leader())) {
-            String term = client.sentinelMasters().get(0).get("config-epoch");
+            String term = client.sentinelMasters().getFirst().get("config-epoch");
             List<Response<Object>> replies = new ArrayList<>();
             try (Pipeline pipeline = client.pipelined()) {
                 replies.add(pipeline.eval("while true do end"));
@@ -292,7 +292,7 @@ class ApplicationsTest {
 
             replies.forEach(reply -> assertThrows(JedisDataException.class, reply::get));
             assertFalse(client.exists("slow"));
-            assertEquals(term, client.sentinelMasters().get(0).get("config-epoch"));
+            assertEquals(term, client.sentinelMasters().getFirst().get("config-epoch"));
         }
     }
 
@@ -303,7 +303,7 @@ class ApplicationsTest {
         List<String> followers =
                 LocalCluster.NODES.stream().filter(node -> !node.equals(leader)).toList();
         String digest;
-        try (Jedis client = client(followers.get(0))) {
+        try (Jedis client = client(followers.getFirst())) {
             digest = client.scriptLoad("return redis.call('incr', KEYS[1])");
             assertEquals(1L, client.evalsha(digest, 1, "count"));
         }

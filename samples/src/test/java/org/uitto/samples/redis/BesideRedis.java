@@ -41,7 +41,7 @@ final class BesideRedis implements AutoCloseable {
     private record Load(List<String> command, int pipeline) {
         @Override
         public String toString() {
-            return command.get(0) + (pipeline == 1 ? "" : ", pipelines of " + pipeline);
+            return command.getFirst() + (pipeline == 1 ? "" : ", pipelines of " + pipeline);
         }
     }
 
@@ -129,8 +129,7 @@ final class BesideRedis implements AutoCloseable {
     private static void turn(Contender contender, Load load) throws Exception {
         int port = emptiedMaster(contender);
         List<Turn> turns = contender.turns.getOrDefault(load, List.of());
-        double expected =
-                turns.isEmpty() ? 20_000.0 * Math.min(load.pipeline, 4) : turns.get(turns.size() - 1).perSecond;
+        double expected = turns.isEmpty() ? 20_000.0 * Math.min(load.pipeline, 4) : turns.getLast().perSecond;
         turns.add(
                 contender.isWaiting
                         ? new WaitingLoad(load.command, load.pipeline).run(port, TURN)
@@ -146,7 +145,7 @@ final class BesideRedis implements AutoCloseable {
                     if (client.info("replication").contains("role:master")) {
                         return port;
                     }
-                } catch (JedisException e) {
+                } catch (JedisException _) {
                     TimeUnit.MILLISECONDS.sleep(20); // The node is not the leader, or has not started yet.
                 }
             }
@@ -164,7 +163,7 @@ final class BesideRedis implements AutoCloseable {
         if (benchmark.waitFor() != 0) {
             throw new IOException(command + " has failed: " + output);
         }
-        String[] figures = output.get(output.size() - 1).replace("\"", "").split(",", -1);
+        String[] figures = output.getLast().replace("\"", "").split(",", -1);
         return new Turn(Double.parseDouble(figures[1]), Double.parseDouble(figures[6]));
     }
 

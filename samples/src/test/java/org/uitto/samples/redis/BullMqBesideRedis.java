@@ -75,7 +75,7 @@ final class BullMqBesideRedis {
     private static boolean isServing(int port) {
         try (Jedis client = new Jedis(EmbeddedRedis.LOOPBACK, port)) {
             return client.dbSize() >= 0;
-        } catch (JedisException e) {
+        } catch (JedisException _) {
             return false; // The server has not started yet.
         }
     }

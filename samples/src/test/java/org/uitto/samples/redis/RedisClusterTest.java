@@ -80,7 +80,7 @@ class RedisClusterTest {
         // The node may not have started yet.
         return await().pollInterval(Duration.ofMillis(100))
                 .ignoreExceptionsInstanceOf(JedisException.class)
-                .until(() -> leaderKnownTo(node), leader -> true);
+                .until(() -> leaderKnownTo(node), _ -> true);
     }
 
     private String leaderKnownTo(String node) {
@@ -183,7 +183,7 @@ class RedisClusterTest {
     private boolean hasBlockedClient(String node) {
         try (Jedis client = new Jedis(addressOf(node))) {
             return client.info("clients").contains("blocked_clients:1");
-        } catch (JedisException e) {
+        } catch (JedisException _) {
             return false; // The node has not restarted yet.
         }
     }

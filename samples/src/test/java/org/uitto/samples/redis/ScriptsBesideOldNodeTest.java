@@ -67,6 +67,6 @@ class ScriptsBesideOldNodeTest {
                                 return request.apply(client);
                             }
                         },
-                        reply -> true);
+                        _ -> true);
     }
 }

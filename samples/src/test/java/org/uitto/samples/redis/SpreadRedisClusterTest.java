@@ -49,7 +49,7 @@ class SpreadRedisClusterTest extends RedisClusterTest {
         String own = " connected " + slots.first(group) + "-" + slots.last(group);
         try (Jedis client = new Jedis(addressOf(node))) {
             return client.clusterNodes().lines().anyMatch(line -> line.contains("myself") && line.endsWith(own));
-        } catch (JedisException e) {
+        } catch (JedisException _) {
             return false; // The node has not restarted yet.
         }
     }

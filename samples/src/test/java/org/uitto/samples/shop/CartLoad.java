@@ -56,7 +56,7 @@ final class CartLoad implements AutoCloseable {
                 .<Cart.Summary>askWithStatus(replyTo -> new Cart.AddItem(item, quantity, replyTo), TIMEOUT)
                 // Without an executor, Pekko's stage starts a thread for each callback on a machine with two cores.
                 .whenCompleteAsync(
-                        (summary, failure) -> {
+                        (_, failure) -> {
                             acknowledgedQuantity.addAndGet(failure == null ? quantity : 0);
                             inFlight.release();
                         },

@@ -33,7 +33,7 @@ final class ObservedShopNode {
 
         /** Returns the timestamp of the last event. */
         long newestMillis() {
-            return atMillis - delaysMillis.get(delaysMillis.size() - 1);
+            return atMillis - delaysMillis.getLast();
         }
     }
 

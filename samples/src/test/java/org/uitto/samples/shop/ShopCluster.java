@@ -127,7 +127,7 @@ final class ShopCluster implements AutoCloseable {
             }
             return !leaders.isEmpty();
         });
-        return leaders.get(0);
+        return leaders.getFirst();
     }
 
     List<String> groupsLedBy(String node) throws InterruptedException {
@@ -143,7 +143,7 @@ final class ShopCluster implements AutoCloseable {
     String follower() throws Exception {
         List<String> others = new ArrayList<>(LocalCluster.NODES);
         others.remove(leader());
-        return others.get(groupsLedBy(others.get(0)).isEmpty() ? 1 : 0);
+        return others.get(groupsLedBy(others.getFirst()).isEmpty() ? 1 : 0);
     }
 
     /**

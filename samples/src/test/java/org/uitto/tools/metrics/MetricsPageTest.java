@@ -161,7 +161,7 @@ class MetricsPageTest {
             return HttpClient.newHttpClient()
                     .send(HttpRequest.newBuilder(URI.create(url)).build(), HttpResponse.BodyHandlers.discarding())
                     .statusCode();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return 0;
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
@@ -188,7 +188,7 @@ class MetricsPageTest {
                     Set.of("cluster", "node", "group"), documented.remove("uitto_transaction_" + outcome + "_total"));
         }
 
-        TransactionCounters.of(NODES.get(0)).ofProcedure("AddPet").calls().increment();
+        TransactionCounters.of(NODES.getFirst()).ofProcedure("AddPet").calls().increment();
         await("all of " + documented.keySet()).until(() -> served().keySet().containsAll(documented.keySet()));
 
         assertEquals(documented, served());
@@ -236,7 +236,7 @@ class MetricsPageTest {
     @Test
     void servesMetricsOnlyForKnownHostNames() throws IOException {
         WebAddress address = new WebAddress("127.0.0.1", LoopbackPorts.one());
-        ActorSystem<Void> node = NODES.get(0);
+        ActorSystem<Void> node = NODES.getFirst();
         WebServer.serve(
                         node,
                         address,
@@ -272,7 +272,7 @@ class MetricsPageTest {
     @Tag("thorough")
     @Test
     void pekkoManagementReportsReadinessAndLiveness() {
-        String own = PekkoManagement.get(Adapter.toClassic(NODES.get(0)))
+        String own = PekkoManagement.get(Adapter.toClassic(NODES.getFirst()))
                 .start()
                 .toCompletableFuture()
                 .join()
@@ -285,7 +285,7 @@ class MetricsPageTest {
     /** The example in the documentation. */
     @Test
     void bindRegistersMetersAndCloseRemovesThem() {
-        ActorSystem<Void> system = NODES.get(0);
+        ActorSystem<Void> system = NODES.getFirst();
 
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         UittoMetrics metrics = UittoMetrics.bind(system, registry);

@@ -49,7 +49,7 @@ public final class DurableStates<A> {
     /** Returns the latest revision, including the updates that are in flight. */
     public CompletionStage<GetObjectResult<A>> get(String persistenceId) {
         String storedId = StateRecord.storedId(persistenceId);
-        return QueryContext.unwrapFailure(inOrder(journal -> journal.run(store -> Optional.empty()))
+        return QueryContext.unwrapFailure(inOrder(journal -> journal.run(_ -> Optional.empty()))
                 .thenCompose(store -> context.blocking(() -> StateRecord.latest(store, storedId)
                         .map(state -> new GetObjectResult<>(valueOf(persistenceId, state), state.sequenceNr()))
                         .orElseGet(() -> new GetObjectResult<>(Optional.empty(), store.deletedTo(storedId))))));
@@ -81,7 +81,7 @@ public final class DurableStates<A> {
                     StateWriter writer = journal.singleton(StateWriter.class, StateWriter::new);
                     return journal.write(storedId, store -> update.apply(writer, store));
                 })
-                .thenApply(store -> Done.getInstance()));
+                .thenApply(_ -> Done.getInstance()));
     }
 
     /** Submits requests in the order of the calls, even before the journal has started. */
@@ -90,7 +90,7 @@ public final class DurableStates<A> {
         CompletableFuture<?> previous = submitted;
         CompletableFuture<Done> sent = new CompletableFuture<>();
         submitted = sent;
-        return previous.thenCompose(any -> {
+        return previous.thenCompose(_ -> {
             try {
                 return request.apply(context.journal().join());
             } finally {

@@ -10,7 +10,7 @@ final class EntryBuffer {
 
     /** Adds an entry, unless the buffer is full and the entry starts another atomic write. Returns whether it was added. */
     boolean offer(IndexEntry entry) {
-        if (entries.isEmpty() || !entry.isInWriteOf(entries.get(entries.size() - 1))) {
+        if (entries.isEmpty() || !entry.isInWriteOf(entries.getLast())) {
             if (entries.size() >= Feed.BATCH_EVENTS || recordBytes >= Feed.BATCH_BYTES) {
                 return false;
             }

@@ -70,7 +70,7 @@ final class EventLoader {
         for (int index = 0; index < entries.size(); index++) {
             IndexEntry entry = entries.get(index);
             if (loaded[index] == null) {
-                moved.computeIfAbsent(entry.persistenceId(), any -> new TreeMap<>())
+                moved.computeIfAbsent(entry.persistenceId(), _ -> new TreeMap<>())
                         .put(entry.sequenceNr(), index);
             }
         }

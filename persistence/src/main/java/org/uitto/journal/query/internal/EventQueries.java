@@ -126,7 +126,7 @@ public final class EventQueries {
     private OptionalInt wrapperSerializer() {
         try {
             return OptionalInt.of(serialization.serializerFor(Tagged.class).identifier());
-        } catch (NotSerializableException e) {
+        } catch (NotSerializableException _) {
             return OptionalInt.empty();
         }
     }

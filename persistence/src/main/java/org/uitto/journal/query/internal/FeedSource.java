@@ -63,7 +63,7 @@ final class FeedSource<T> {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return changed.thenComposeAsync(
-                        signal -> {
+                        _ -> {
                             changed = new CompletableFuture<>();
                             return feed.end();
                         },

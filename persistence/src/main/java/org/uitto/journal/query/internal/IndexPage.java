@@ -34,7 +34,7 @@ final class IndexPage {
     /** Encodes at least one entry, in ascending order of offsets. */
     static EventWrite encode(String indexId, List<IndexEntry> entries) {
         IndexPage page = new IndexPage();
-        long first = entries.get(0).offset();
+        long first = entries.getFirst().offset();
         long previous = first;
         for (IndexEntry entry : entries) {
             page.put(entry.offset() - previous);

@@ -25,7 +25,7 @@ final class IndexWriter {
     void add(IndexEntry entry) {
         // The sequence numbers of a record span at most an int.
         boolean isInRange = page.entries().isEmpty()
-                || entry.offset() - page.entries().get(0).offset() < Integer.MAX_VALUE;
+                || entry.offset() - page.entries().getFirst().offset() < Integer.MAX_VALUE;
         if (!isInRange || !page.offer(entry)) {
             closePage();
             page.offer(entry);

@@ -74,7 +74,7 @@ abstract class OffsetIndex {
 
     private synchronized CompletableFuture<Long> requestUpdate() {
         if (queued == null) {
-            latest = latest.exceptionally(failure -> 0L).thenCompose(previous -> context.blocking(this::update));
+            latest = latest.exceptionally(_ -> 0L).thenCompose(_ -> context.blocking(this::update));
             queued = latest;
         }
         return latest;

@@ -78,7 +78,7 @@ record QueryContext(
         return Source.lazyCompletionStage(() -> unwrapFailure(journal.thenCompose(JournalAccess::store)
                         .thenCompose(store -> blocking(() -> {
                             List<String> ids = new ArrayList<>();
-                            store.forEachPersistenceId((stored, highest) -> naming.apply(stored)
+                            store.forEachPersistenceId((stored, _) -> naming.apply(stored)
                                     .filter(id -> afterId.isEmpty() || id.compareTo(afterId.get()) > 0)
                                     .ifPresent(ids::add));
                             return ids.stream()
@@ -87,7 +87,7 @@ record QueryContext(
                                     .toList();
                         }))))
                 .mapConcat(ids -> ids)
-                .mapMaterializedValue(any -> NotUsed.getInstance());
+                .mapMaterializedValue(_ -> NotUsed.getInstance());
     }
 
     /**

@@ -64,7 +64,7 @@ final class StateRecord {
                 Optional<StoredEvents> stored = replay.next();
                 if (stored.isPresent()) {
                     List<EncodedEvent> events = LoadedEvent.decode(storedId, stored.get());
-                    return Optional.of(events.get(0));
+                    return Optional.of(events.getFirst());
                 }
             }
             if (store.highestSequenceNr(storedId) == revision) { // Otherwise it was replaced during the read.

@@ -67,7 +67,7 @@ public final class CanonicalOrder {
     }
 
     static void writeElements(Kryo kryo, Output output, Collection<?> elements) {
-        write(kryo, output, elements.toArray(), element -> element, (element, index) -> {});
+        write(kryo, output, elements.toArray(), element -> element, (_, _) -> {});
     }
 
     static void writeEntries(Kryo kryo, Output output, Collection<?> entries) {

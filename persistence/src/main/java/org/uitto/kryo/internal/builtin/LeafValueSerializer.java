@@ -19,7 +19,7 @@ public final class LeafValueSerializer<T> extends ImmutableSerializer<T> {
 
     /** Returns the serializer of a singleton, which writes nothing but its class id. */
     public static <T> LeafValueSerializer<T> constant(T value) {
-        return new LeafValueSerializer<>((output, same) -> {}, input -> value);
+        return new LeafValueSerializer<>((_, _) -> {}, _ -> value);
     }
 
     @Override

@@ -18,7 +18,7 @@ public final class NoArgConstructor {
     public static <T> ObjectInstantiator<T> instantiator(Class<T> type) {
         try {
             return NoArgConstructor.<T>of(type)::get;
-        } catch (ConfigurationException e) {
+        } catch (ConfigurationException _) {
             return new StdInstantiatorStrategy().newInstantiatorOf(type);
         }
     }

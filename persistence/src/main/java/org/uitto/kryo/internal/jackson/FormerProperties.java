@@ -43,7 +43,7 @@ final class FormerProperties {
     private void visit(
             @Nullable Object node, @Nullable Object holder, Declared type, Map<Declared, Set<Object>> visited) {
         if ((node instanceof Map || node instanceof List)
-                && visited.computeIfAbsent(type, any -> Collections.newSetFromMap(new IdentityHashMap<>()))
+                && visited.computeIfAbsent(type, _ -> Collections.newSetFromMap(new IdentityHashMap<>()))
                         .add(node)) {
             apply(node, holder, type, UnaryOperator.identity(), visited);
         }

@@ -48,7 +48,7 @@ public final class JacksonCache {
         if (value != null && className.equals(value.getClass().getName()) && !className.endsWith("$")) {
             JacksonMapper.of(serialization.serializerByIdentity().apply(serializerId))
                     .filter(mapper -> manifest.equals(manifestOf(mapper.serializer(), value)))
-                    .ifPresent(mapper -> readers.computeIfAbsent(serializerId, id -> new ConcurrentHashMap<>())
+                    .ifPresent(mapper -> readers.computeIfAbsent(serializerId, _ -> new ConcurrentHashMap<>())
                             .put(manifest, mapper.readerFor(value.getClass())));
         }
         return value;

@@ -112,7 +112,7 @@ final class JacksonComparison {
                             Kind.CHANGED,
                             name,
                             "is required, but was not stored",
-                            node -> Stream.empty()); // Jackson refuses it.
+                            _ -> Stream.empty()); // Jackson refuses it.
                 }
             }
             addNewProperties(stored, written, added);
@@ -142,7 +142,7 @@ final class JacksonComparison {
                             "",
                             "has keys that become equal",
                             node -> JacksonDifferences.select(node, JacksonStructure.KEY).stream()
-                                    .map(each -> "entry"));
+                                    .map(_ -> "entry"));
                 }
             }
         }
@@ -155,7 +155,7 @@ final class JacksonComparison {
                             name,
                             "is new",
                             node -> Stream.of(name)
-                                    .filter(any -> node instanceof Map
+                                    .filter(_ -> node instanceof Map
                                             && valuesOf(node, name, "long")
                                                     .findAny()
                                                     .isEmpty()));
@@ -166,7 +166,7 @@ final class JacksonComparison {
                             Kind.MISSING,
                             name,
                             "was removed",
-                            node -> Stream.of(name).filter(any -> node instanceof Map && !hasAll(node, Set.of(name))));
+                            node -> Stream.of(name).filter(_ -> node instanceof Map && !hasAll(node, Set.of(name))));
                 }
             }
         }
@@ -187,11 +187,7 @@ final class JacksonComparison {
                 boolean isUnused = structure
                         .declaredNames(type.raw(), "org.uitto.kryo.NotMigrated")
                         .contains(name);
-                add(
-                        isUnused ? Kind.UNUSED : Kind.REMOVED,
-                        name,
-                        "is removed",
-                        isUnused ? node -> Stream.empty() : values);
+                add(isUnused ? Kind.UNUSED : Kind.REMOVED, name, "is removed", isUnused ? _ -> Stream.empty() : values);
             } else {
                 add(
                         Kind.CHANGED,

@@ -48,7 +48,7 @@ public final class JacksonDifferences {
      */
     public record Difference(Kind kind, List<String> path, String text, Function<Object, Stream<?>> content) {
         public String property() {
-            return path.get(path.size() - 1);
+            return path.getLast();
         }
     }
 
@@ -111,7 +111,7 @@ public final class JacksonDifferences {
             Map<Difference, Map<Object, Integer>> counts,
             Map<JacksonDifferences, Set<Object>> visited) {
         if ((node instanceof Map || node instanceof List)
-                && !visited.computeIfAbsent(this, any -> Collections.newSetFromMap(new IdentityHashMap<>()))
+                && !visited.computeIfAbsent(this, _ -> Collections.newSetFromMap(new IdentityHashMap<>()))
                         .add(node)) {
             return;
         }
@@ -123,7 +123,7 @@ public final class JacksonDifferences {
                 difference
                         .content
                         .apply(node == null ? "null" : node)
-                        .forEach(data -> counts.computeIfAbsent(difference, any -> new HashMap<>())
+                        .forEach(data -> counts.computeIfAbsent(difference, _ -> new HashMap<>())
                                 .merge(data, step, Integer::sum));
             }
         }

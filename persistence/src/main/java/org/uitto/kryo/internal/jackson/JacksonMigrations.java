@@ -70,7 +70,7 @@ public final class JacksonMigrations {
         String className = value.getClass().getName();
         String manifest = stored.manifest;
         boolean isNewer = !own.manifest.equals(manifest)
-                && newer.computeIfAbsent(List.of(stored, own), unused -> checkIfNewer(stored, own, className));
+                && newer.computeIfAbsent(List.of(stored, own), _ -> checkIfNewer(stored, own, className));
         boolean isMigrated = !isNewer && versionIn(own.manifest) > versionIn(manifest);
         boolean hasSameSerializer = own.serializer.identifier() == stored.serializer.identifier();
         if (isMigrated) {
@@ -164,7 +164,7 @@ public final class JacksonMigrations {
         return stored.manifest.indexOf('#') >= 0
                 && lacking.computeIfAbsent(
                         List.of(stored, className),
-                        unused -> versionIn(stored.manifest) > 1
+                        _ -> versionIn(stored.manifest) > 1
                                 && JacksonMapper.isUsedBy(stored.serializer)
                                 && !hasMigration(stored.serializer, JacksonMapper.classNameIn(stored.manifest))
                                 && !hasMigration(stored.serializer, className));
@@ -211,7 +211,7 @@ public final class JacksonMigrations {
         ClassLoader loader = system.dynamicAccess().classLoader();
         try {
             return loader.loadClass(supertype).isAssignableFrom(loader.loadClass(className));
-        } catch (ClassNotFoundException e) {
+        } catch (ClassNotFoundException _) {
             return false;
         }
     }

@@ -37,7 +37,7 @@ public record JacksonProperties(Map<String, Set<String>> values, Set<String> pat
         } else if (node instanceof List<?> elements) {
             elements.forEach(element -> add(element, path + "[]"));
         } else if (node != null) {
-            values.computeIfAbsent(path, added -> new HashSet<>()).add(node.toString());
+            values.computeIfAbsent(path, _ -> new HashSet<>()).add(node.toString());
         }
     }
 

@@ -81,7 +81,7 @@ final class JacksonSubtypes {
         for (Class<?> subtype : classes) {
             String id = typeSerializer
                     .find("getTypeIdResolver")
-                    .filter(resolver -> !format.hasCustomResolver()) // A custom one may need a value.
+                    .filter(_ -> !format.hasCustomResolver()) // A custom one may need a value.
                     .flatMap(resolver -> resolver.find("idFromValueAndType", null, subtype))
                     .map(JacksonObject::toString)
                     .orElseGet(() -> BY_CLASS + uniqueName(subtype, classes));
@@ -107,7 +107,7 @@ final class JacksonSubtypes {
                     .flatMap(value -> parts.stream()
                             .filter(part -> part.raw() == value.getClass())
                             .findFirst());
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             return Optional.empty();
         }
     }

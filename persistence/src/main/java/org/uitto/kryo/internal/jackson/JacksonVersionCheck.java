@@ -78,13 +78,13 @@ public final class JacksonVersionCheck {
             try {
                 JacksonStructure structure = new JacksonStructure(mapper);
                 description = structure.describeWithFormerNames(type);
-                names.computeIfAbsent(manifest, any -> new ConcurrentSkipListSet<>())
+                names.computeIfAbsent(manifest, _ -> new ConcurrentSkipListSet<>())
                         .addAll(structure.names);
                 formerNames
-                        .computeIfAbsent(manifest, any -> new ConcurrentSkipListSet<>())
+                        .computeIfAbsent(manifest, _ -> new ConcurrentSkipListSet<>())
                         .addAll(structure.formerNames);
                 ignoredNames
-                        .computeIfAbsent(manifest, any -> new ConcurrentSkipListSet<>())
+                        .computeIfAbsent(manifest, _ -> new ConcurrentSkipListSet<>())
                         .addAll(structure.ignoredNames);
                 facts.add(ClassFacts.Kind.JACKSON_STRUCTURE, prefix + description);
             } catch (RuntimeException | LinkageError e) {
@@ -105,7 +105,7 @@ public final class JacksonVersionCheck {
         JacksonDifferences compare(String other) {
             return byDescription.computeIfAbsent(
                     other,
-                    any -> other.equals(description)
+                    _ -> other.equals(description)
                             ? new JacksonDifferences(List.of())
                             : JacksonComparison.of(new JacksonStructure(mapper), other, type));
         }
@@ -206,7 +206,7 @@ public final class JacksonVersionCheck {
         Optional<LocalClass> known = classes.get(value.getClass());
         return known != null
                 ? known
-                : classes.computeIfAbsent(value.getClass(), type -> {
+                : classes.computeIfAbsent(value.getClass(), _ -> {
                     Optional<LocalClass> added =
                             JacksonMapper.of(serializer).map(mapper -> new LocalClass(mapper, value));
                     added.ifPresent(local -> facts.defer(local::describe));

@@ -84,7 +84,7 @@ record SkippedProperty(String name, Optional<String> missing) {
             List<?> nodes, Map<String, List<@Nullable Object>> byName) {
         for (Object node : nodes) {
             if (node instanceof Map<?, ?> object) {
-                object.forEach((name, value) -> byName.computeIfAbsent(name.toString(), any -> new ArrayList<>())
+                object.forEach((name, value) -> byName.computeIfAbsent(name.toString(), _ -> new ArrayList<>())
                         .add(value));
             } else if (node instanceof List<?> elements) {
                 propertiesOf(elements, byName);

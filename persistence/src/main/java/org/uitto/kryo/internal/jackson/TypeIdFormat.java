@@ -48,7 +48,7 @@ record TypeIdFormat(
                     : property.map(object::get).map(JacksonDifferences::textOf);
         }
         return node instanceof List<?> pair && pair.size() == 2
-                ? Optional.of(JacksonDifferences.textOf(pair.get(0)))
+                ? Optional.of(JacksonDifferences.textOf(pair.getFirst()))
                 : Optional.empty();
     }
 

@@ -190,7 +190,7 @@ public final class ClassVersions {
     public void addAll(List<ClassSchema> stored) {
         Map<Integer, Set<ClassSchema>> byId = new TreeMap<>();
         stored.forEach(schema ->
-                byId.computeIfAbsent(schema.id(), id -> new LinkedHashSet<>()).add(schema));
+                byId.computeIfAbsent(schema.id(), _ -> new LinkedHashSet<>()).add(schema));
         byId.forEach((id, versions) -> {
             ClassSchema own = registry.local(id);
             if (own != null) {

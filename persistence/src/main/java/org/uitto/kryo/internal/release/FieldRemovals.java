@@ -111,7 +111,7 @@ public final class FieldRemovals {
                 .map(FieldSchema::name)
                 .collect(Collectors.joining(" "));
         addedTo(written, own)
-                .filter(field -> own.id() >= RegisteredType.FIRST_USER_ID)
+                .filter(_ -> own.id() >= RegisteredType.FIRST_USER_ID)
                 .forEach(field -> versions.facts().add(Kind.ADDED_FIELD, own.id() + " " + field.name() + " " + older));
     }
 

@@ -27,7 +27,7 @@ public record ConstantNames(Map<String, List<String>> formerNames) {
         for (String entry : schema.removed()) {
             if (isEntry(entry)) {
                 List<String> names = List.of(entry.split(SEPARATOR, 0));
-                formerNames.put(names.get(0), names.subList(1, names.size()));
+                formerNames.put(names.getFirst(), names.subList(1, names.size()));
             }
         }
         return new ConstantNames(formerNames);
@@ -74,7 +74,7 @@ public record ConstantNames(Map<String, List<String>> formerNames) {
                             && lostRename(name, writer).isEmpty())
                     .toList();
         }
-        return candidates.size() == 1 ? Optional.of(candidates.get(0)) : Optional.empty();
+        return candidates.size() == 1 ? Optional.of(candidates.getFirst()) : Optional.empty();
     }
 
     /** Returns the constant that was called {@code name} before {@code writer} reused that, if this version has both but lacks the annotation. */

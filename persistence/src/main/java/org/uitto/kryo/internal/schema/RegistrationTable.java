@@ -72,7 +72,7 @@ public final class RegistrationTable {
         }
         try {
             registered = byId(Integer.parseInt(manifest));
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return null;
         }
         return registered != null && registered.manifest().equals(manifest) ? registered : null;

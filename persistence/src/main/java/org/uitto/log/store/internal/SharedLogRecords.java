@@ -92,14 +92,14 @@ public final class SharedLogRecords extends LogJournalActor {
     @Override
     public Receive createReceiveRecover() {
         return receiveBuilder()
-                .match(RecoveryCompleted.class, completed -> write())
+                .match(RecoveryCompleted.class, _ -> write())
                 .matchAny(stored::add)
                 .build();
     }
 
     private void write() {
         if (isNeeded.test(stored)) {
-            persist(event, written -> finish());
+            persist(event, _ -> finish());
         } else {
             finish();
         }

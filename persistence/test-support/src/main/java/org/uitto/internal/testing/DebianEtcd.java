@@ -63,7 +63,7 @@ public final class DebianEtcd implements AutoCloseable {
     private static boolean listens(int port) {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return socket.isConnected();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

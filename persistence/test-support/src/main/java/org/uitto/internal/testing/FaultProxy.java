@@ -129,7 +129,7 @@ public final class FaultProxy implements AutoCloseable {
                 () -> {
                     try {
                         task.run();
-                    } catch (IOException e) {
+                    } catch (IOException _) {
                         // The connection or the proxy was closed.
                     }
                 },

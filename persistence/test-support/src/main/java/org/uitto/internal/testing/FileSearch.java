@@ -43,8 +43,7 @@ public final class FileSearch {
 
     private static List<Path> search(Path root, Predicate<String> contents) {
         List<Path> found = new ArrayList<>();
-        try (Stream<Path> paths =
-                Files.find(root, Integer.MAX_VALUE, (path, attributes) -> attributes.isRegularFile())) {
+        try (Stream<Path> paths = Files.find(root, Integer.MAX_VALUE, (_, attributes) -> attributes.isRegularFile())) {
             for (Path file : paths.toList()) {
                 if (!isLock(file) && contents.test(Files.readString(file, ISO_8859_1))) {
                     found.add(root.relativize(file));

@@ -29,7 +29,7 @@ public final class Ioredis {
                             .start()
                             .waitFor()
                     == 0;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false; // Node.js is not installed.
         }
     }

@@ -29,7 +29,7 @@ public final class ScriptedJournal extends AsyncWriteJournal {
 
     /** Returns the script with this name, creating it on the first call. */
     public static Script of(String name) {
-        return SCRIPTS.computeIfAbsent(name, added -> new Script());
+        return SCRIPTS.computeIfAbsent(name, _ -> new Script());
     }
 
     /** The treatment of a write. */

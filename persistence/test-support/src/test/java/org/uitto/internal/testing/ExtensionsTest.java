@@ -45,7 +45,7 @@ class ExtensionsTest {
         return (ExtensionContext) Proxy.newProxyInstance(
                 ExtensionContext.class.getClassLoader(),
                 new Class<?>[] {ExtensionContext.class},
-                (proxy, method, arguments) -> values.get(method.getName()));
+                (_, method, _) -> values.get(method.getName()));
     }
 
     @Test
@@ -113,7 +113,6 @@ class ExtensionsTest {
             test.execute();
             return null;
         };
-        new UntaggedTimeout(Duration.ofMillis(50), (hung, failure) -> halt.run())
-                .interceptTestMethod(call, null, context);
+        new UntaggedTimeout(Duration.ofMillis(50), (_, _) -> halt.run()).interceptTestMethod(call, null, context);
     }
 }

@@ -57,7 +57,7 @@ class WaitingTest {
                                 ConditionTimeoutException.class,
                                 () -> waitAtMost(Duration.ofSeconds(1))
                                         .ignoreExceptions()
-                                        .until(failing, value -> true))
+                                        .until(failing, _ -> true))
                         .getCause());
     }
 }

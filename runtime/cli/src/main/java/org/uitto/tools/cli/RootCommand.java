@@ -82,7 +82,7 @@ public abstract class RootCommand {
                 .setColorScheme(colours(Colours.inOutput()))
                 .setExecutionStrategy(RootCommand::execute)
                 .setParameterExceptionHandler((refusal, arguments) -> explain(refusal, arguments))
-                .setExecutionExceptionHandler((failure, command, parsed) -> explain(failure, command));
+                .setExecutionExceptionHandler((failure, command, _) -> explain(failure, command));
     }
 
     private static Help.ColorScheme colours(boolean enabled) {

@@ -91,7 +91,7 @@ final class BackupSchedule {
     void createNext(BiPredicate<Path, Optional<Path>> backup) throws IOException {
         deletePartialFiles();
         List<List<Path>> chains = chains();
-        Optional<Path> earlier = chains.isEmpty() ? Optional.empty() : nextBase(chains.get(chains.size() - 1));
+        Optional<Path> earlier = chains.isEmpty() ? Optional.empty() : nextBase(chains.getLast());
         String stamp = nextStamp();
         boolean isCreated = earlier.isPresent() && backup.test(folder.resolve(stamp + INCREMENTAL_SUFFIX), earlier);
         if (isCreated
@@ -107,7 +107,7 @@ final class BackupSchedule {
      */
     private String nextStamp() throws IOException {
         List<Path> present = files(NAME);
-        Optional<Instant> newest = present.isEmpty() ? Optional.empty() : createdAt(present.get(present.size() - 1));
+        Optional<Instant> newest = present.isEmpty() ? Optional.empty() : createdAt(present.getLast());
         Instant now = Instant.now();
         return STAMP.format(newest.map(created -> created.plusMillis(1))
                 .filter(now::isBefore)
@@ -118,7 +118,7 @@ final class BackupSchedule {
         Matcher name = NAME.matcher(String.valueOf(file.getFileName()));
         try {
             return name.lookingAt() ? Optional.of(STAMP.parse(name.group(1), Instant::from)) : Optional.empty();
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             return Optional.empty();
         }
     }
@@ -141,7 +141,7 @@ final class BackupSchedule {
                 if (opened.tryLock() != null) {
                     Files.delete(partial);
                 }
-            } catch (IOException | OverlappingFileLockException e) {
+            } catch (IOException | OverlappingFileLockException _) {
                 // A leftover file only wastes space.
             }
         }
@@ -192,7 +192,7 @@ final class BackupSchedule {
                 known = BackupSummary.of(file).groups().stream()
                         .map(GroupBackup::name)
                         .collect(Collectors.toSet());
-            } catch (UnusableBackupException e) {
+            } catch (UnusableBackupException _) {
                 known = Set.of();
             }
             groups.put(file, known);
@@ -205,9 +205,9 @@ final class BackupSchedule {
         for (Path later : chain.subList(1, chain.size())) {
             incrementalBytes += Files.size(later);
         }
-        return chain.size() > MAX_INCREMENTALS || incrementalBytes > Files.size(chain.get(0))
+        return chain.size() > MAX_INCREMENTALS || incrementalBytes > Files.size(chain.getFirst())
                 ? Optional.empty()
-                : Optional.of(chain.get(chain.size() - 1));
+                : Optional.of(chain.getLast());
     }
 
     /** Returns each full backup with its incremental backups, oldest first. */
@@ -217,7 +217,7 @@ final class BackupSchedule {
             if (file.toString().endsWith(FULL_SUFFIX)) {
                 chains.add(new ArrayList<>(List.of(file)));
             } else if (!chains.isEmpty()) {
-                chains.get(chains.size() - 1).add(file);
+                chains.getLast().add(file);
             }
         }
         return chains;

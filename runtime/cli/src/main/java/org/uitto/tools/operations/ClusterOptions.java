@@ -85,7 +85,7 @@ final class ClusterOptions {
             int version,
             ToIntFunction<String> ifMissing,
             BiFunction<ActorSystem<?>, EntityTypeKey<?>, Integer> task) {
-        return withEntityType(type, version, ifMissing, view -> {}, task);
+        return withEntityType(type, version, ifMissing, _ -> {}, task);
     }
 
     /** Explains why a type cannot be read: the cluster lacks it, or one of its groups has an earlier protocol version. */

@@ -31,7 +31,7 @@ final class ClusterStatusQuery {
     private final BiFunction<String, Duration, CompletionStage<NodeCensus>> nodes;
 
     private BiFunction<List<String>, Duration, CompletionStage<SortedMap<GroupId, String>>> waitingTypes =
-            (addresses, timeout) -> CompletableFuture.completedFuture(new TreeMap<>());
+            (_, _) -> CompletableFuture.completedFuture(new TreeMap<>());
 
     private Set<String> members = Set.of();
 
@@ -72,7 +72,7 @@ final class ClusterStatusQuery {
                         contacts,
                         this::furtherAddresses,
                         contact -> nodes.apply(contact, timeouts.apply(contact))
-                                .whenComplete((node, failure) -> nanos.put(contact, System.nanoTime())))
+                                .whenComplete((_, _) -> nanos.put(contact, System.nanoTime())))
                 .toCompletableFuture()
                 .join();
         nanos.keySet().removeAll(latest.unresponsive());
@@ -93,7 +93,7 @@ final class ClusterStatusQuery {
         return able.isEmpty()
                 ? new TreeMap<>()
                 : waitingTypes
-                        .apply(able, timeouts.apply(able.get(0)))
+                        .apply(able, timeouts.apply(able.getFirst()))
                         .toCompletableFuture()
                         .join();
     }

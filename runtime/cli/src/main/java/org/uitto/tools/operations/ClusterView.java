@@ -106,7 +106,7 @@ record ClusterView(
     private static SortedMap<GroupId, List<Replica>> byGroup(Map<String, NodeStatus> replies) {
         SortedMap<GroupId, List<Replica>> byGroup = new TreeMap<>();
         replies.forEach((contact, status) -> status.groups()
-                .forEach(replica -> byGroup.computeIfAbsent(replica.group().group(), group -> new ArrayList<>())
+                .forEach(replica -> byGroup.computeIfAbsent(replica.group().group(), _ -> new ArrayList<>())
                         .add(new Replica(contact, replica))));
         byGroup.values().forEach(replicas -> replicas.sort(Comparator.comparing(Replica::node)));
         return byGroup;
@@ -114,7 +114,7 @@ record ClusterView(
 
     /** Queries every node in the configuration of {@code raft}, and every other member that these report. */
     static ClusterView query(Raft raft, Duration timeout) {
-        return ClusterStatusQuery.of(raft).sample(contact -> timeout).view();
+        return ClusterStatusQuery.of(raft).sample(_ -> timeout).view();
     }
 
     /** Returns the addresses of the members whose replicas have not replied from any address. */
@@ -145,7 +145,7 @@ record ClusterView(
             leader.get()
                     .configuration()
                     .members()
-                    .forEach((node, member) -> member.contact().ifPresent(members::add));
+                    .forEach((_, member) -> member.contact().ifPresent(members::add));
         }
         SortedSet<String> missed = new TreeSet<>(unresponsive);
         missed.removeIf(contact -> !replies.isEmpty() && !members.contains(contact));
@@ -271,7 +271,7 @@ record ClusterView(
      */
     Optional<Configuration> members(GroupId group) {
         return leader(group)
-                .or(() -> of(group, replica -> true)
+                .or(() -> of(group, _ -> true)
                         .max(Comparator.comparingLong(
                                 replica -> replica.status().group().configurationIndex())))
                 .map(Replica::configuration);
@@ -282,7 +282,7 @@ record ClusterView(
         SortedSet<NodeId> unresponsiveMembers = new TreeSet<>();
         members(group)
                 .ifPresent(known -> unresponsiveMembers.addAll(known.members().keySet()));
-        of(group, replica -> true).forEach(replica -> unresponsiveMembers.remove(replica.node()));
+        of(group, _ -> true).forEach(replica -> unresponsiveMembers.remove(replica.node()));
         return unresponsiveMembers;
     }
 

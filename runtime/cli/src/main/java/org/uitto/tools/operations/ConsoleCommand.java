@@ -68,18 +68,18 @@ public final class ConsoleCommand implements Callable<Integer> {
         CountDownLatch terminated = new CountDownLatch(1);
         system.classicSystem().registerOnTermination((Runnable) terminated::countDown);
         Map<String, Function<QueryString, JsonLine>> endpoints = Map.ofEntries(
-                Map.entry("/api/session", query -> session),
-                Map.entry("/api/status", query -> monitor.status()),
-                Map.entry("/api/messages", query -> monitor.messages()),
+                Map.entry("/api/session", _ -> session),
+                Map.entry("/api/status", _ -> monitor.status()),
+                Map.entry("/api/messages", _ -> monitor.messages()),
                 Map.entry("/api/message", entities::messageContent),
-                Map.entry("/api/types", query -> entities.types()),
+                Map.entry("/api/types", _ -> entities.types()),
                 Map.entry("/api/ids", entities::ids),
                 Map.entry("/api/owner", entities::owner),
                 Map.entry("/api/entity", entities::entity),
                 Map.entry("/api/last-good-state", entities::lastGoodState),
                 Map.entry("/api/events", entities::events),
                 Map.entry("/api/query", entities::rows),
-                Map.entry("/api/tables", query -> sql.tables()),
+                Map.entry("/api/tables", _ -> sql.tables()),
                 Map.entry("/api/sql", sql::query));
         try (sql;
                 ConsoleServer server = new ConsoleServer(port, endpoints)) {
@@ -88,7 +88,7 @@ public final class ConsoleCommand implements Callable<Integer> {
                     .getErr()
                     .println("Open this link in a browser, and keep it private. Ctrl-C stops the console.");
             terminated.await();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
         return ExitCode.OK;

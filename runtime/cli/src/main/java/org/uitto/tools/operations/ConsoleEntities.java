@@ -131,7 +131,7 @@ final class ConsoleEntities {
                 .put(
                         "json",
                         SliceOwners.typeOf(group.value())
-                                .filter(type -> content.first().length > 0)
+                                .filter(_ -> content.first().length > 0)
                                 .map(type -> await(
                                         EntityInspection.exportOf(system, EntityTypeKey.create(Object.class, type))
                                                 .value(content.first()))));
@@ -223,7 +223,7 @@ final class ConsoleEntities {
     /** Fails if the nodes require an operator's certificate, and the console has none. */
     private CompletionStage<EntityExport> login(EntityTypeKey<?> key) {
         EntityExport export = EntityInspection.exportOf(system, key);
-        return export.login().thenApply(accepted -> export);
+        return export.login().thenApply(_ -> export);
     }
 
     private List<String> collect(Source<String, ?> lines, Duration limit) {

@@ -97,7 +97,7 @@ final class ConsoleMonitor {
     }
 
     private Sample sample() {
-        TimestampedClusterView now = query.sample(contact -> timeout);
+        TimestampedClusterView now = query.sample(_ -> timeout);
         long nanos = System.nanoTime();
         ClusterView view = now.view();
         List<Finding> findings = new ArrayList<>(view.findings());
@@ -233,7 +233,7 @@ final class ConsoleMonitor {
                             + (status.gapCount() == 0 ? "" : ", gaps: " + status.gapCount())));
                 } else if (!status.problems().isEmpty()) {
                     findings.add(Kind.DELAYED_MESSAGE.of(
-                            group + ": " + status.problems().get(0).error()));
+                            group + ": " + status.problems().getFirst().error()));
                 }
             } catch (CompletionException e) {
                 groups.add(new JsonLine().put("group", group).put("error", ConsoleServer.describe(e)));

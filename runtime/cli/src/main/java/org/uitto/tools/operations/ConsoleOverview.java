@@ -72,12 +72,11 @@ record ConsoleOverview(ClusterView view, Set<String> formerGroups) {
                         backups.map(status -> new JsonLine()
                                 .put(
                                         "age_ms",
-                                        status.lastPoint()
-                                                .map(point -> status.age().toMillis()))));
+                                        status.lastPoint().map(_ -> status.age().toMillis()))));
     }
 
     private static JsonLine findingsOfKind(List<Finding> findings) {
-        Kind kind = findings.get(0).kind();
+        Kind kind = findings.getFirst().kind();
         return new JsonLine()
                 .put("kind", StatusTable.kebabCase(kind))
                 .put("severity", StatusTable.kebabCase(kind.severity))

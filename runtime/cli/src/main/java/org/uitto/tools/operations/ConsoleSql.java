@@ -126,8 +126,8 @@ final class ConsoleSql implements AutoCloseable {
                     types,
                     Format.ROWS,
                     Optional.of("Repair the entity, or select \"Skip failed entities\".")
-                            .filter(any -> !skipsFailed),
-                    (share, rowCount) -> {
+                            .filter(_ -> !skipsFailed),
+                    (_, _) -> {
                         if (deadline.isExpired()) {
                             throw new SqlFailure("Copying " + types + " takes longer than "
                                     + Durations.format(MAX_COPY_TIME) + ". Use the command below.");

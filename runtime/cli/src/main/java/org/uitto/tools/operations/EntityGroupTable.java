@@ -24,7 +24,7 @@ record EntityGroupTable(ClusterSharding sharding, EntityTypeKey<?> key, GroupLay
         List<EntityGroup> groups = layout.groups(key);
         List<CompletableFuture<Optional<Integer>>> counts = groups.stream()
                 .map(group -> sharding.count(key, layout, group, timeout)
-                        .handle((count, failure) -> Optional.ofNullable(count))
+                        .handle((count, _) -> Optional.ofNullable(count))
                         .toCompletableFuture())
                 .toList();
         List<List<String>> rows = new ArrayList<>(List.of(List.of("GROUP", "SLICES", "ENTITIES", "VOTERS")));

@@ -83,9 +83,9 @@ record ErasureTarget(ActorSystem<?> system, EntityTypeKey<?> key, String id, Dur
                     .runWith(Sink.headOption(), system)
                     .toCompletableFuture()
                     .join()
-                    .map(event -> Found.EVENTS)
+                    .map(_ -> Found.EVENTS)
                     .orElse(Found.NOTHING);
-        } catch (CompletionException e) {
+        } catch (CompletionException _) {
             return Found.NO_STATE;
         }
     }

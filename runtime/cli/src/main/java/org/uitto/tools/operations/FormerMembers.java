@@ -52,6 +52,6 @@ record FormerMembers(Set<GroupId> left, ClusterView cluster) {
 
     private static String named(List<GroupId> groups) {
         int more = groups.size() - 1;
-        return groups.get(0) + (more == 0 ? "" : " and " + more + (more == 1 ? " other" : " others"));
+        return groups.getFirst() + (more == 0 ? "" : " and " + more + (more == 1 ? " other" : " others"));
     }
 }

@@ -37,10 +37,11 @@ record GroupHealthChecks(ClusterView view) {
                         && !storages(replica).isEmpty())
                 .toList();
         return leaders.stream()
-                .filter(other -> Collections.disjoint(storages(leaders.get(0)), storages(other)))
+                .filter(other -> Collections.disjoint(storages(leaders.getFirst()), storages(other)))
                 .findFirst()
                 .map(other -> "Two groups are named " + other.group() + ", and both accept writes: "
-                        + leaders.get(0).node() + " at " + leaders.get(0).contact() + " leads one, " + other.node()
+                        + leaders.getFirst().node() + " at "
+                        + leaders.getFirst().contact() + " leads one, " + other.node()
                         + " at " + other.contact() + " the other. See docs/operate/runbook.md.");
     }
 
@@ -80,7 +81,7 @@ record GroupHealthChecks(ClusterView view) {
         Map<String, List<GroupId>> byZone = new TreeMap<>();
         view.groups()
                 .forEach(group -> nodes.criticalZone(voters(group))
-                        .ifPresent(zone -> byZone.computeIfAbsent(zone, added -> new ArrayList<>())
+                        .ifPresent(zone -> byZone.computeIfAbsent(zone, _ -> new ArrayList<>())
                                 .add(group)));
         List<String> warnings = new ArrayList<>();
         byZone.forEach((zone, groups) -> warnings.add("Warning: if zone " + zone + " fails, "

@@ -93,7 +93,7 @@ final class KeyOptions {
             query = all.prefixes(prefixes);
             // The bounds take their kinds from a prefix that has rows.
             first = firstKey(query)
-                    .orElse(prefixes.get(0))
+                    .orElse(prefixes.getFirst())
                     .parts()
                     .subList(0, first.length + 1)
                     .toArray();

@@ -34,7 +34,7 @@ final class KeyParser {
         Optional<Object> parse(String text) {
             try {
                 return Optional.ofNullable(parser.apply(text));
-            } catch (IllegalArgumentException | DateTimeException e) {
+            } catch (IllegalArgumentException | DateTimeException _) {
                 return Optional.empty();
             }
         }
@@ -114,8 +114,7 @@ final class KeyParser {
 
     /** Refuses the time of day in {@code --to 2026-12-01 23:59} if it would be compared with something else, such as a name. */
     private void requireNoSplitTime(List<@Nullable Object> before, String text) {
-        if (text.matches(TIME_OF_DAY)
-                && String.valueOf(before.get(before.size() - 1)).matches("\\d{4}-\\d\\d-\\d\\d")) {
+        if (text.matches(TIME_OF_DAY) && String.valueOf(before.getLast()).matches("\\d{4}-\\d\\d-\\d\\d")) {
             Optional<Object> stored = firstPart(all.prefix(before.toArray()).after(new Object[1]), before.size());
             if (stored.isPresent() && !stored.get().toString().matches(TIME_OF_DAY)) {
                 throw new IllegalArgumentException("Part " + (before.size() + 1)
@@ -138,7 +137,7 @@ final class KeyParser {
                 return;
             } else if (!rows.isEmpty()) {
                 throw new IllegalArgumentException(
-                        "Keys such as " + rows.get(0).key().parts() + " have no part " + (before.size() + 1)
+                        "Keys such as " + rows.getFirst().key().parts() + " have no part " + (before.size() + 1)
                                 + ". Remove \"" + text + "\", or put quotes around a part that contains a space.");
             }
         }
@@ -150,7 +149,7 @@ final class KeyParser {
             if (json.nextToken() == null) {
                 return value;
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // Reported below.
         }
         throw new IllegalArgumentException("A part in double quotes must be a JSON string, but " + text + " is not.");

@@ -169,7 +169,7 @@ public final class MembersCommand {
                     : change.adding(node.node(), node.member());
         }
         MembershipChange adding = change;
-        return run(cluster, options, List.of(), isMember -> adding);
+        return run(cluster, options, List.of(), _ -> adding);
     }
 
     @Command(name = "remove", description = "Removes nodes from GROUP.")
@@ -245,7 +245,7 @@ public final class MembersCommand {
             List<NodeId> members,
             Function<Predicate<NodeId>, MembershipChange> changes) {
         Duration wait = cluster.seconds("--wait", options.waitSeconds);
-        MembershipChange change = changes.apply(node -> true);
+        MembershipChange change = changes.apply(_ -> true);
         return cluster.withClient(raft -> {
             CompletableFuture<ClusterView> all = CompletableFuture.supplyAsync(
                     () -> ClusterView.query(raft, cluster.timeout()),
@@ -261,15 +261,15 @@ public final class MembersCommand {
             CompletableFuture<MembershipOutcome> changed = startChange(raft, options, group, change, wait, all::join);
             // Looks up the group while the change looks for a leader, so that an unknown name fails without waiting for
             // the timeout.
-            CompletableFuture<Optional<String>> unknown = all.handle(
-                    (view, failure) -> view != null && view.unresponsive().isEmpty()
+            CompletableFuture<Optional<String>> unknown =
+                    all.handle((view, _) -> view != null && view.unresponsive().isEmpty()
                             ? view.notFoundMessage(group)
                             : Optional.<String>empty());
             CompletableFuture.anyOf(
                             changed,
                             unknown.thenCompose(message -> message.isPresent()
                                     ? CompletableFuture.completedFuture(message)
-                                    : changed.thenApply(outcome -> message)))
+                                    : changed.thenApply(_ -> message)))
                     .join();
             if (!changed.isDone()) {
                 return reportUnknownGroup(options, unknown.join());

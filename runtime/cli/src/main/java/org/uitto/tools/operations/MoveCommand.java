@@ -107,7 +107,7 @@ public final class MoveCommand extends ClusterCommand {
                     .ifPresent(move -> printText("A move to " + placeOf(move.log()) + " is in progress. " + progress));
             printJson(
                     progress.isEmpty() ? "done" : "under-way",
-                    layout.groups(key).get(0).name(),
+                    layout.groups(key).getFirst().name(),
                     null,
                     progress);
             return ExitCode.OK;
@@ -122,7 +122,7 @@ public final class MoveCommand extends ClusterCommand {
                                 : EntityGroupTable.describe(key, split)));
         if (plan.move().isEmpty() && plan.layout().pending().isEmpty()) {
             printText("Nothing to move: " + key.name() + " is in " + placeOf(plan.log()) + ".");
-            printJson("done", plan.layout().groups(key).get(0).name(), null, "");
+            printJson("done", plan.layout().groups(key).getFirst().name(), null, "");
         } else if (yes) {
             GroupLayout layout = await(
                     system,
@@ -130,7 +130,7 @@ public final class MoveCommand extends ClusterCommand {
                     preview,
                     EntityMoves.of(system).request(key, log, wait).run().toCompletableFuture());
             printText("Done. " + key.name() + " is in " + placeOf(log.map(SharedLogSettings::groupOf)) + ".");
-            printJson("done", layout.groups(key).get(0).name(), null, "");
+            printJson("done", layout.groups(key).getFirst().name(), null, "");
         } else {
             printText("Nothing was changed. To do this, run it again with --yes.");
             printJson(
@@ -183,7 +183,7 @@ public final class MoveCommand extends ClusterCommand {
                     .thenCompose(layout -> layout.pendingMove().isEmpty()
                             ? CompletableFuture.completedFuture("")
                             : request.describe(layout))
-                    .exceptionally(failure -> "")
+                    .exceptionally(_ -> "")
                     .toCompletableFuture()
                     .join();
             if (!text.isEmpty() && !text.equals(last)) {

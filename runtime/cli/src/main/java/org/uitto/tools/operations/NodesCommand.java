@@ -101,8 +101,8 @@ public final class NodesCommand extends ClusterCommand {
                         "Nodes " + nodes + " can receive replicas again.");
             case "forget NODE" ->
                 change(
-                        operations -> operations.nodes().forget(named.get(0), cluster.timeout()),
-                        "Node " + named.get(0) + " is forgotten.");
+                        operations -> operations.nodes().forget(named.getFirst(), cluster.timeout()),
+                        "Node " + named.getFirst() + " is forgotten.");
             case "pause" ->
                 change(operations -> operations.nodes().pause(cluster.timeout()), "Automatic balancing is paused.");
             case "resume" -> change(operations -> operations.nodes().resume(cluster.timeout()), "The pause has ended.");
@@ -170,7 +170,7 @@ public final class NodesCommand extends ClusterCommand {
                     || Integer.parseInt(
                                     Files.readString(folder.resolve("replicas")).strip())
                             <= nodeCount;
-        } catch (IOException | NumberFormatException e) {
+        } catch (IOException | NumberFormatException _) {
             return false;
         }
     }

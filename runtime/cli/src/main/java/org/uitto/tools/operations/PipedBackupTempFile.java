@@ -48,7 +48,7 @@ final class PipedBackupTempFile implements AutoCloseable {
         Path parent = Path.of(named.isEmpty() ? System.getProperty("java.io.tmpdir") : named);
         try {
             return new PipedBackupTempFile(pipe, Files.createTempDirectory(parent, "uitto-backup-"));
-        } catch (IOException e) {
+        } catch (IOException _) {
             throw new SettingsRefused("A backup passes through a temporary file on its way to or from a pipe, and none"
                     + " can be created in " + parent + ". Set TMPDIR to a writable folder with enough free space.");
         }
@@ -94,7 +94,7 @@ final class PipedBackupTempFile implements AutoCloseable {
             Files.deleteIfExists(folder.resolve(file().getFileName() + ".part"));
             Files.deleteIfExists(file());
             Files.deleteIfExists(folder);
-        } catch (IOException e) {
+        } catch (IOException _) {
             System.err.println("The temporary copy of the backup could not be deleted. Delete " + folder + ".");
         }
     }
@@ -105,7 +105,7 @@ final class PipedBackupTempFile implements AutoCloseable {
         delete();
         try {
             Runtime.getRuntime().removeShutdownHook(cleanup);
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException _) {
             // The process is exiting, and the hook is running.
         }
     }

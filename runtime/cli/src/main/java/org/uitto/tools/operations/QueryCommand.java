@@ -92,7 +92,7 @@ public final class QueryCommand extends ScanCommand {
         }
         // The rows are counted meanwhile, for the progress bar.
         CompletableFuture<Long> total = limit == Long.MAX_VALUE && Terminal.isErrors()
-                ? query.count(TIMEOUT).exceptionally(failure -> limit).toCompletableFuture()
+                ? query.count(TIMEOUT).exceptionally(_ -> limit).toCompletableFuture()
                 : new CompletableFuture<>();
         AtomicLong printed = new AtomicLong(limit == Long.MAX_VALUE ? skip : 0);
         return EntityInspection.exportOf(system, key)
@@ -111,7 +111,7 @@ public final class QueryCommand extends ScanCommand {
                             if (values.isEmpty()) {
                                 return Optional.empty();
                             }
-                            @Nullable Object[] last = {values.get(values.size() - 1)};
+                            @Nullable Object[] last = {values.getLast()};
                             return Optional.of(Pair.create(
                                     keys.descending ? rest.until(last) : rest.after(last),
                                     values.stream().map(JsonWriter::toJson).toList()));

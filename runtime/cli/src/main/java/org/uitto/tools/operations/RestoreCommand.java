@@ -245,7 +245,7 @@ public final class RestoreCommand implements Callable<Integer> {
     private static boolean needsBase(Path backup) throws IOException {
         try {
             return BackupChain.endingWith(backup).files().size() > 1;
-        } catch (UnusableBackupException e) {
+        } catch (UnusableBackupException _) {
             return true;
         }
     }
@@ -279,7 +279,7 @@ public final class RestoreCommand implements Callable<Integer> {
                 .filter(member -> !member.equals(restored.node()))
                 .sorted()
                 .toList();
-        BackupText.partial(backup.summaries().get(backup.summaries().size() - 1))
+        BackupText.partial(backup.summaries().getLast())
                 .ifPresent(text ->
                         spec.commandLine().getErr().println("Warning: " + text + " See docs/operate/backup.md."));
         int count = restored.actors().size();
@@ -292,7 +292,7 @@ public final class RestoreCommand implements Callable<Integer> {
                         + ". Start it"
                         + (others.isEmpty() ? "." : ", and " + others + " with empty data folders."));
         if (!restored.folders().isEmpty()) {
-            Path log = restored.folders().get(restored.folders().size() - 1);
+            Path log = restored.folders().getLast();
             format.printText(
                     out,
                     "The log is in " + log

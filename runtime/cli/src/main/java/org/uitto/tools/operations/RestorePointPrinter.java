@@ -41,21 +41,21 @@ record RestorePointPrinter(BackupLocation location, OutputFormat format, PrintWr
         found.problems().forEach(problem -> format.printText(out, problem));
         format.printText(out, points.isEmpty() ? "No restore point is intact." : range(points, "intact "));
         if (!points.isEmpty()) {
-            problemOf(points.get(points.size() - 1)).ifPresent(problem -> format.printText(out, problem));
+            problemOf(points.getLast()).ifPresent(problem -> format.printText(out, problem));
         }
         format.printJson(
                 out,
                 () -> json(
                         isIntact ? "intact" : "damaged",
                         points,
-                        points.stream().reduce((earlier, later) -> later),
+                        points.stream().reduce((_, later) -> later),
                         found.problems()));
         return isIntact ? ExitCode.OK : ExitCode.REFUSED;
     }
 
     private static String range(List<RestorePoint> points, String adjective) {
         return points.size() + " " + adjective + (points.size() == 1 ? "restore point" : "restore points") + " from "
-                + points.get(0).time() + " to " + points.get(points.size() - 1).time() + ".";
+                + points.getFirst().time() + " to " + points.getLast().time() + ".";
     }
 
     private static JsonLine json(

@@ -113,7 +113,7 @@ public final class ShowEntityCommand extends ClusterCommand {
                     .decode(ByteBuffer.wrap(bytes))
                     .toString()
                     .replaceFirst("^\uFEFF", "");
-        } catch (CharacterCodingException e) {
+        } catch (CharacterCodingException _) {
             throw invalid(file + " is not valid UTF-8. Save it as UTF-8.");
         } catch (IOException e) {
             throw invalid("Cannot read " + file + ": " + (Files.exists(file) ? e.toString() : "no such file."));

@@ -120,7 +120,7 @@ public final class SnapshotCommand extends ClusterCommand {
                             + Sentences.withFinalPeriod(outcome.trouble().orElse("for an unknown reason")));
             }
             return succeeded;
-        } catch (CompletionException e) {
+        } catch (CompletionException _) {
             printJson(group, replica.node(), "no-answer", Optional.empty(), "");
             printError(linePrefix + "did not confirm within "
                     + cluster.timeout().toMillis()

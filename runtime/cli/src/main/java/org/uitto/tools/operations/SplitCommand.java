@@ -95,8 +95,8 @@ public final class SplitCommand extends ClusterCommand {
                 .layout(key, cluster.timeout().multipliedBy(2))
                 .toCompletableFuture()
                 .join();
-        Optional<GroupId> log =
-                view.sharedTypes().logOf(new GroupId(layout.groups(key).get(0).name()));
+        Optional<GroupId> log = view.sharedTypes()
+                .logOf(new GroupId(layout.groups(key).getFirst().name()));
         if (log.isPresent() && (!isType || count != null || slice != null || yes)) {
             throw new IllegalArgumentException(
                     SplitRequest.refusalOfShared(key.name(), log.get().value()));
@@ -154,8 +154,8 @@ public final class SplitCommand extends ClusterCommand {
         if (groups.isEmpty()) {
             throw new IllegalArgumentException(named + " owns no slices.");
         }
-        int minSlice = groups.get(0).minSlice();
-        int maxSlice = groups.get(groups.size() - 1).maxSlice();
+        int minSlice = groups.getFirst().minSlice();
+        int maxSlice = groups.getLast().maxSlice();
         Integer at = slice;
         int parts = count == null ? 2 : count;
         if (at != null && (at < minSlice || at > maxSlice)) {

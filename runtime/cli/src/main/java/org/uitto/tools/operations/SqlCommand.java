@@ -83,7 +83,7 @@ public final class SqlCommand extends ClusterCommand {
             if (bytes >= 16 << 20) {
                 return bytes;
             }
-        } catch (ConfigException e) {
+        } catch (ConfigException _) {
             // Reported below.
         }
         throw new ParameterException(
@@ -157,7 +157,7 @@ public final class SqlCommand extends ClusterCommand {
                     queries.isEmpty() ? TypeScans.typesIn(view) : SqlCopy.typesNamed(tables, view),
                     ScanMessage.Format.ROWS,
                     Optional.of("Repair the entity, or omit it with --skip-failed.")
-                            .filter(any -> !skipsFailed),
+                            .filter(_ -> !skipsFailed),
                     bar::show);
         } finally {
             bar.clear();
@@ -221,7 +221,7 @@ public final class SqlCommand extends ClusterCommand {
                 if (writes(DATABASE)) {
                     copy.database.writeDatabase(partial);
                 } else if (writes(PARQUET)) {
-                    copy.database.writeParquet(queries.get(0), partial);
+                    copy.database.writeParquet(queries.getFirst(), partial);
                 } else {
                     writeText(copy, partial);
                 }
@@ -237,7 +237,7 @@ public final class SqlCommand extends ClusterCommand {
     private void writeText(SqlCopy copy, Path file) throws IOException {
         try (Writer text = Files.newBufferedWriter(file, UTF_8)) {
             text.write(writes(CSV) ? "\ufeff" : ""); // Without it, a spreadsheet assumes another encoding.
-            print(copy, queries.get(0), writes(CSV) ? Format.CSV : Format.JSON, line -> {
+            print(copy, queries.getFirst(), writes(CSV) ? Format.CSV : Format.JSON, line -> {
                 try {
                     text.append(line).append('\n');
                 } catch (IOException e) {

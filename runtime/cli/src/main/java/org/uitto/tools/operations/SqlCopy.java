@@ -80,7 +80,7 @@ final class SqlCopy {
                 served.add(type);
             }
         }
-        load(served, Format.COLUMNS, Optional.empty(), (share, count) -> {});
+        load(served, Format.COLUMNS, Optional.empty(), (_, _) -> {});
         Map<String, List<Field>> tables = new LinkedHashMap<>();
         for (String type : types) {
             tables.put(
@@ -135,7 +135,7 @@ final class SqlCopy {
         if (page.omissionCount() > 0) {
             Map<Boolean, List<String>> byError =
                     rows.stream().collect(Collectors.partitioningBy(line -> line.startsWith("{")));
-            String first = Objects.requireNonNull(byError.get(true)).get(0);
+            String first = Objects.requireNonNull(byError.get(true)).getFirst();
             skipAdvice.ifPresent(advice -> {
                 throw new SqlFailure("An entity of " + page.type()
                         + " cannot be read, so the result would be incomplete: " + first + "\n" + advice);
@@ -147,7 +147,7 @@ final class SqlCopy {
         rowCount += rows.size();
         for (Column shape : page.shapes()) {
             Set<String> own = pathsIn(page.type(), shape).collect(Collectors.toSet());
-            Set<String> first = fieldsByClass.computeIfAbsent(shape.name(), any -> own);
+            Set<String> first = fieldsByClass.computeIfAbsent(shape.name(), _ -> own);
             Stream.concat(own.stream(), first.stream())
                     .filter(field -> own.contains(field) != first.contains(field))
                     .forEach(partialFields::add);
@@ -164,7 +164,7 @@ final class SqlCopy {
     }
 
     private void createTable() {
-        String type = types.get(types.size() - 1);
+        String type = types.getLast();
         noteTypes(type, database.createTable(type));
         if (skippedCount > 0) {
             notices.add("The table " + type + " lacks " + skippedCount + " failed "

@@ -91,7 +91,7 @@ public final class StatusCommand implements Callable<Integer> {
             LinePrinter.checkOpen(spec.commandLine().getOut());
             try {
                 TimeUnit.NANOSECONDS.sleep(interval.toNanos());
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 return exitCode;
             }
@@ -101,7 +101,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     private int printStatus(Raft raft, ClusterStatusQuery query) {
-        ClusterView all = query.sample(contact -> cluster.timeout()).view();
+        ClusterView all = query.sample(_ -> cluster.timeout()).view();
         GroupId group = named == null || AllGroupsArgument.areMeantBy(named, all) ? null : all.groupOf(named);
         ClusterView view = group == null ? all : all.of(group);
         PrintWriter out = spec.commandLine().getOut();

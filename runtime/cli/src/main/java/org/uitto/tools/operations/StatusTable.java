@@ -72,8 +72,8 @@ final class StatusTable {
         Map<String, Map<OldVersions.Place, List<Replica>>> byClass = new TreeMap<>();
         for (Replica replica : view.replicas()) {
             for (OldVersions.Use use : replica.status().oldVersions().found()) {
-                byClass.computeIfAbsent(use.className(), name -> new TreeMap<>())
-                        .computeIfAbsent(use.place(), place -> new ArrayList<>())
+                byClass.computeIfAbsent(use.className(), _ -> new TreeMap<>())
+                        .computeIfAbsent(use.place(), _ -> new ArrayList<>())
                         .add(replica);
             }
         }
@@ -102,8 +102,8 @@ final class StatusTable {
             replica.status()
                     .release()
                     .incompatibilities()
-                    .forEach(text -> byText.computeIfAbsent(text, unused -> new ArrayList<>())
-                            .add(replica));
+                    .forEach(text ->
+                            byText.computeIfAbsent(text, _ -> new ArrayList<>()).add(replica));
         }
         return byText.entrySet().stream()
                 .map(each -> "The release is incompatible with the data of " + describe(each.getValue()) + ": "
@@ -112,7 +112,7 @@ final class StatusTable {
     }
 
     private static String describe(List<Replica> replicas) {
-        Replica first = replicas.get(0);
+        Replica first = replicas.getFirst();
         return first.group() + " on node " + first.node()
                 + (replicas.size() == 1 ? "" : " and " + (replicas.size() - 1) + " more");
     }
@@ -211,7 +211,7 @@ final class StatusTable {
 
     /** Formats {@code rows} as lines with aligned columns. */
     static List<String> aligned(List<List<String>> rows) {
-        int columns = rows.get(0).size();
+        int columns = rows.getFirst().size();
         int[] widths = new int[columns];
         for (List<String> row : rows) {
             for (int column = 0; column < columns; column++) {

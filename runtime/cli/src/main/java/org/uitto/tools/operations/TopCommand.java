@@ -121,7 +121,7 @@ public final class TopCommand implements Callable<Integer> {
                     screen.show(frame.get().pageLines(size.rows(), order, page), size);
                 }
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return ExitCode.FAILED;
         } finally {
@@ -145,7 +145,7 @@ public final class TopCommand implements Callable<Integer> {
         do {
             try {
                 key = keyboard.next();
-            } catch (IOException e) {
+            } catch (IOException _) {
                 key = CLOSED;
             }
             pressed.accept(key);

@@ -52,7 +52,7 @@ final class TopPoller {
     private static void sleep(long nanos) {
         try {
             TimeUnit.NANOSECONDS.sleep(nanos);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -64,7 +64,7 @@ record TopScreen(ClusterView view, List<GroupRates> groups, LocalTime time, List
         List<ScreenLine> table = table(groupRows(order));
         int pageSize = Math.max(1, rows - lines.size() - 2);
         int begin = Math.min(page, lastPage(rows)) * pageSize;
-        lines.add(table.get(0));
+        lines.add(table.getFirst());
         lines.addAll(table.subList(1 + begin, Math.min(table.size(), 1 + begin + pageSize)));
         while (lines.size() < rows - 1) {
             lines.add(ScreenLine.plain(""));
@@ -115,7 +115,7 @@ record TopScreen(ClusterView view, List<GroupRates> groups, LocalTime time, List
         List<ScreenLine> lines = new ArrayList<>();
         for (int row = 0; row < rows.size(); row++) {
             List<String> cells = rows.get(row);
-            boolean hasProblem = !cells.get(cells.size() - 1).isEmpty();
+            boolean hasProblem = !cells.getLast().isEmpty();
             lines.add(new ScreenLine(
                     aligned.get(row), row == 0 ? Style.HEADER : hasProblem ? Style.PROBLEM : Style.PLAIN));
         }
@@ -143,7 +143,7 @@ record TopScreen(ClusterView view, List<GroupRates> groups, LocalTime time, List
                             .sum()),
                     ""));
         });
-        rows.sort(Comparator.comparing(row -> row.get(0)));
+        rows.sort(Comparator.comparing(row -> row.getFirst()));
         rows.add(0, List.of("NODE", "CONTACT", "REPLICAS", "LEADS", "WRITES/S", "NOTES"));
         view.unresponsive().forEach(contact -> rows.add(List.of("-", contact, "-", "-", "-", "does not respond")));
         return rows;

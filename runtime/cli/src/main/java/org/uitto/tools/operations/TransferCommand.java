@@ -56,7 +56,7 @@ public final class TransferCommand extends ClusterCommand {
                             .transferLeadership(group.value(), target, cluster.timeout())
                             .toCompletableFuture()
                             .join());
-        } catch (CompletionException e) {
+        } catch (CompletionException _) {
             printJson(group, "no-answer", Optional.empty(), "");
             printError("The leader of " + group + " did not report the outcome within "
                     + cluster.timeout().toMillis() + " ms. See \"status " + group + "\".");

@@ -32,7 +32,7 @@ final class TypeScans {
         return ClusterOptions.refusal(view, key, ProtocolVersion.EIGHTH)
                 .or(() -> Optional.of("This needs protocol version 8 in the groups of " + key.name()
                                 + ". Update all nodes, then run \"uitto upgrade\".")
-                        .filter(text ->
+                        .filter(_ ->
                                 UpgradePlan.agreedVersion(view, new GroupId(key.group())) < ProtocolVersion.EIGHTH));
     }
 
@@ -54,6 +54,6 @@ final class TypeScans {
         String named = String.join(", ", groups.subList(0, Math.min(MAX_NAMED, groups.size())));
         return Optional.of("The data is from different moments, because it is in " + groups.size() + " groups: " + named
                         + (groups.size() > MAX_NAMED ? ", ..." : "") + ". Only a shared log has one moment for all.")
-                .filter(text -> groups.size() > 1);
+                .filter(_ -> groups.size() > 1);
     }
 }

@@ -49,7 +49,7 @@ public final class FullScreen implements AutoCloseable {
             FullScreen screen = new FullScreen(out, new FileInputStream(TERMINAL), stty("-g"));
             screen.enter();
             return Optional.of(screen);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty(); // Not Unix, or no controlling terminal.
         }
     }
@@ -91,7 +91,7 @@ public final class FullScreen implements AutoCloseable {
             return size.matches()
                     ? new Size(Integer.parseInt(size.group(1)), Integer.parseInt(size.group(2)))
                     : DEFAULT_SIZE;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return DEFAULT_SIZE;
         }
     }
@@ -127,7 +127,7 @@ public final class FullScreen implements AutoCloseable {
         out.flush();
         try {
             stty(savedMode);
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The terminal is gone.
         }
     }
@@ -137,7 +137,7 @@ public final class FullScreen implements AutoCloseable {
         restore();
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException _) {
             // The process is already exiting.
         }
     }

@@ -41,7 +41,7 @@ public final class StandardOutput extends OutputStream {
     public static boolean isPipe(Path file) {
         try {
             return ((int) Files.getAttribute(file, "unix:mode") & TYPE) == PIPE;
-        } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
+        } catch (IOException | UnsupportedOperationException | IllegalArgumentException _) {
             return false; // Not supported on this system.
         }
     }

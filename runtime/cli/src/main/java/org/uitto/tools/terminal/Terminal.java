@@ -18,7 +18,7 @@ public final class Terminal {
     public static boolean isOutput() {
         try {
             return isTerminal(OUTPUT);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return isInteractive(); // Not Linux.
         }
     }
@@ -27,7 +27,7 @@ public final class Terminal {
     public static boolean isErrors() {
         try {
             return isTerminal(ERRORS);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false; // Not Linux.
         }
     }
@@ -52,7 +52,7 @@ public final class Terminal {
         }
         try {
             return (boolean) Console.class.getMethod("isTerminal").invoke(console);
-        } catch (ReflectiveOperationException e) {
+        } catch (ReflectiveOperationException _) {
             return true;
         }
     }

@@ -102,8 +102,8 @@ class BackupScheduleTest {
     @Test
     void keepsTheLastBackupThatContainsAGroup() throws IOException {
         BackupSchedule schedule = new BackupSchedule(folder, 1, Duration.ZERO);
-        schedule.createNext((file, since) -> write(file, "lasting"));
-        schedule.createNext((file, since) -> write(file, "brief", "lasting"));
+        schedule.createNext((file, _) -> write(file, "lasting"));
+        schedule.createNext((file, _) -> write(file, "brief", "lasting"));
         List<Path> first = files();
 
         for (int i = 0; i < 3; i++) {
@@ -121,7 +121,7 @@ class BackupScheduleTest {
         schedule.createNext((file, since) -> write(file, since, 100, 200));
         schedule.createNext((file, since) -> write(file, since, 100, 200));
 
-        schedule.createNext((file, since) -> false);
+        schedule.createNext((_, _) -> false);
 
         assertEquals(3, files().size());
         schedule.createNext((file, since) -> write(file, since, 100, 200));
@@ -161,7 +161,7 @@ class BackupScheduleTest {
 
         try (FileChannel writer = FileChannel.open(written, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             writer.lock();
-            new BackupSchedule(folder, 1, Duration.ZERO).createNext((file, since) -> false);
+            new BackupSchedule(folder, 1, Duration.ZERO).createNext((_, _) -> false);
         }
 
         assertEquals(List.of(written, other), files());

@@ -84,7 +84,7 @@ class GroupHealthChecksTest {
 
     /** Returns node a, which leads kv, and whose replica of the group "new" has no leader. */
     private static NodeStatus withNewGroup(LogPosition last) {
-        ReplicaStatus kv = leader("a", 1).groups().get(0);
+        ReplicaStatus kv = leader("a", 1).groups().getFirst();
         GroupStatus status = new GroupStatus(
                 new GroupId("new"),
                 node('a'),

@@ -52,14 +52,14 @@ class TopPollerTest {
                 new NodeStatus(List.of(TopScreenTest.replica("kv", Role.LEADER, 1, 0, Optional.empty())), List.of());
         ClusterStatusQuery query = new ClusterStatusQuery(
                 List.of("one:1"),
-                (contact, timeout) -> up.contains(contact)
+                (contact, _) -> up.contains(contact)
                         ? CompletableFuture.completedFuture(NodeCensus.of(contact, status.groups(), List.of()))
                         : CompletableFuture.failedFuture(new TimeoutException()));
-        query.sample(contact -> LONG);
+        query.sample(_ -> LONG);
         up.remove("one:1");
 
         for (int i = 0; i < 2; i++) {
-            ClusterView view = query.sample(contact -> LONG).view();
+            ClusterView view = query.sample(_ -> LONG).view();
 
             assertEquals(Set.of("two:2"), view.replies().keySet());
         }
@@ -70,12 +70,12 @@ class TopPollerTest {
         AtomicLong gaveUp = new AtomicLong();
         CompletionStage<NodeCensus> away = new CompletableFuture<NodeCensus>()
                 .orTimeout(50, TimeUnit.MILLISECONDS)
-                .whenComplete((status, failure) -> gaveUp.set(System.nanoTime()));
+                .whenComplete((_, _) -> gaveUp.set(System.nanoTime()));
 
         TimestampedClusterView sample = new ClusterStatusQuery(
                         List.of("away:1", "there:2"),
                         (contact, timeout) -> contact.equals("away:1") ? away : ask(contact, timeout))
-                .sample(contact -> LONG);
+                .sample(_ -> LONG);
 
         assertEquals(Set.of("there:2"), sample.nanos().keySet());
         assertTrue(sample.nanos().getOrDefault("there:2", gaveUp.get()) < gaveUp.get());

@@ -59,7 +59,7 @@ class TopScreenTest {
                 role,
                 7,
                 Optional.of(A),
-                Optional.of(A).filter(leader -> role == Role.LEADER || role == Role.FOLLOWER),
+                Optional.of(A).filter(_ -> role == Role.LEADER || role == Role.FOLLOWER),
                 new LogStatus(LogPosition.ZERO, new LogPosition(7, 90), commitIndex, 90, Optional.empty(), 0, 0),
                 new DiskStatus(0, 0, 0),
                 MEMBERS,
@@ -101,7 +101,7 @@ class TopScreenTest {
 
     private static String lastLine(TopScreen screen) {
         List<String> lines = texts(screen.allLines());
-        return lines.get(lines.size() - 1);
+        return lines.getLast();
     }
 
     private static List<String> texts(List<ScreenLine> lines) {
@@ -223,7 +223,7 @@ class TopScreenTest {
         assertEquals("12:00  1 of 2 nodes respond, 1 group, 0 writes/s, UNHEALTHY", lines.get(0));
         assertEquals("The node at two:2 does not respond.", lines.get(1));
         assertTrue(lines.get(5).matches("- +two:2 .*does not respond"), lines::toString);
-        assertEquals("counter  a       7     0         8    b        b does not respond", lines.get(lines.size() - 1));
+        assertEquals("counter  a       7     0         8    b        b does not respond", lines.getLast());
     }
 
     private static ClusterView leaderAnd(Role roleOfB, long lastContactMillisAgo) {

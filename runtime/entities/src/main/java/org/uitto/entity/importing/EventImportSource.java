@@ -31,9 +31,9 @@ record EventImportSource(ImportRun run, SourceJournal journal, SourceSnapshots s
                 isJdbc ? ids.addTable(JdbcTables::listJournal, journal.plugin()) : ids.addAll(journal.persistenceIds());
         String store = snapshots.plugin().orElse("");
         if (!store.isEmpty() && JdbcPersistenceIds.isJdbc(config, store)) {
-            listed = listed.thenCompose(done -> ids.addTable(JdbcTables::listSnapshots, store));
+            listed = listed.thenCompose(_ -> ids.addTable(JdbcTables::listSnapshots, store));
         }
-        return listed.thenApply(done -> ids.checked(isJdbc || journal.isEmbedded()));
+        return listed.thenApply(_ -> ids.checked(isJdbc || journal.isEmbedded()));
     }
 
     @Override

@@ -12,6 +12,6 @@ import org.uitto.entity.OldEvent;
 record ImportBatch(long after, List<OldEvent> events, boolean isEnd) {
     /** Returns the entity's import offset after this batch. */
     long upTo() {
-        return events.isEmpty() ? after : events.get(events.size() - 1).number();
+        return events.isEmpty() ? after : events.getLast().number();
     }
 }

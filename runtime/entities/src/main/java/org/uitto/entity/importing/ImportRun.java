@@ -35,14 +35,14 @@ record ImportRun(ActorSystem<?> system, ImportTarget target, ImportPlan plan, Im
                         Source.from(ids)
                                 .mapAsyncUnordered(plan.parallelism, id -> transfer(source, id))
                                 .runWith(Sink.ignore(), system)))
-                .whenComplete((done, failure) -> reporting.cancel())
-                .thenApply(done -> progress.outcome());
+                .whenComplete((_, _) -> reporting.cancel())
+                .thenApply(_ -> progress.outcome());
     }
 
     private CompletionStage<Done> transfer(ImportSource source, String entityId) {
         return CompletableFuture.completedFuture(entityId)
                 .thenCompose(source::transfer)
-                .handle((done, failure) -> {
+                .handle((_, failure) -> {
                     if (failure == null) {
                         progress.complete();
                     } else if (StageFailures.causeOf(failure) instanceof RunFailedException fatal) {

@@ -53,7 +53,7 @@ final class ImportTarget {
 
     static CompletionStage<ImportTarget> of(ActorSystem<?> system, EntityTypeKey<?> key) {
         ImportTarget target = new ImportTarget(system, key);
-        return withRetries(system, target::layout, System.nanoTime()).thenApply(layout -> target);
+        return withRetries(system, target::layout, System.nanoTime()).thenApply(_ -> target);
     }
 
     private CompletionStage<GroupLayout> layout() {
@@ -69,7 +69,7 @@ final class ImportTarget {
      */
     CompletionStage<ImportAnswer> ask(Function<ActorRef<ImportAnswer>, EntityCommand<Object>> command) {
         // The first attempt throws for an invalid id, which must not be retried. The layout is cached by now.
-        return layout().thenCompose(layout -> {
+        return layout().thenCompose(_ -> {
             ActorRef<Object> router = ClusterSharding.get(system).routerOf(key).unsafeUpcast();
             return withRetries(
                     system,
@@ -84,7 +84,7 @@ final class ImportTarget {
     /** Deletes an entity and its import position. */
     CompletionStage<Done> forget(String entityId) {
         return ask(replyTo -> new EntityCommand.ForgetImport<>(entityId, replyTo))
-                .thenApply(forgotten -> Done.getInstance());
+                .thenApply(_ -> Done.getInstance());
     }
 
     /** Returns the ids of the entities that exist. */
@@ -116,6 +116,6 @@ final class ImportTarget {
             return CompletableFuture.failedFuture(new RunFailedException(failure));
         }
         return CompletionStageConverter.after(system, RETRY_DELAY)
-                .thenCompose(paused -> withRetries(system, request, startNanos));
+                .thenCompose(_ -> withRetries(system, request, startNanos));
     }
 }

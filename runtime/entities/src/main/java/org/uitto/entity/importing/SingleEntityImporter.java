@@ -58,7 +58,7 @@ final class SingleEntityImporter {
         long covered = snapshot.map(found -> found.metadata().sequenceNr()).orElse(-1L);
         SourceReader.Start next = run.plan().hasGaps ? SourceReader.Start.ANYWHERE : SourceReader.Start.AFTER_SNAPSHOT;
         if (covered > imported) {
-            return state(covered, snapshot.orElseThrow().snapshot()).thenCompose(done -> events(next));
+            return state(covered, snapshot.orElseThrow().snapshot()).thenCompose(_ -> events(next));
         } else if (covered == imported && covered > 0) {
             return events(next);
         } else if (covered == 0 && imported == 0) {
@@ -92,7 +92,7 @@ final class SingleEntityImporter {
                         .filter(batch -> !batch.events().isEmpty() || (batch.isEnd() && run.isLast()))
                         .map(batch -> new BatchWithGap(batch, reader.takeEventBeforeGap()))
                         .mapAsync(1, this::send)
-                        .fold(Done.getInstance(), (all, done) -> done)
+                        .fold(Done.getInstance(), (_, done) -> done)
                         .runWith(Sink.head(), run.system()));
     }
 
@@ -117,7 +117,7 @@ final class SingleEntityImporter {
                             }
                             return Done.getInstance();
                         });
-        return checked.thenCompose(done -> send(next.batch())).thenApply(done -> {
+        return checked.thenCompose(_ -> send(next.batch())).thenApply(done -> {
             progress.imported(next.batch().events().size());
             return done;
         });

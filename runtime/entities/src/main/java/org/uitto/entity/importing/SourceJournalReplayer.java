@@ -70,7 +70,7 @@ final class SourceJournalReplayer {
         return CompletionStageConverter.of(
                 system,
                 Source.actorRef(
-                                reply -> Optional.empty(),
+                                _ -> Optional.empty(),
                                 reply -> reply instanceof ReplayMessagesFailure failure
                                         ? Optional.of(failure.cause())
                                         : Optional.empty(),
@@ -96,13 +96,13 @@ final class SourceJournalReplayer {
                 events.add(new StoredEvent(event.sequenceNr(), event.payload(), event.manifest()));
             }
         }
-        long highest = ((RecoverySuccess) replies.get(replies.size() - 1)).highestSequenceNr();
+        long highest = ((RecoverySuccess) replies.getLast()).highestSequenceNr();
         if (from > highest || (events.isEmpty() && !hasClassicAdapters)) {
             return Pair.create(END, events);
         }
         long last = events.isEmpty()
                 ? from + PAGE_EVENTS - 1 // An adapter may have dropped the whole page.
-                : events.get(events.size() - 1).sequenceNr();
+                : events.getLast().sequenceNr();
         return Pair.create(last >= highest ? END : last + 1, events);
     }
 }

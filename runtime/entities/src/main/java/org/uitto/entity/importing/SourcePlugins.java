@@ -21,7 +21,7 @@ final class SourcePlugins {
     static boolean isConfigured(Config config, String path) {
         try {
             return config.hasPath(path);
-        } catch (ConfigException e) {
+        } catch (ConfigException _) {
             return false;
         }
     }
@@ -66,8 +66,8 @@ final class SourcePlugins {
 
     private static CompletionStage<Throwable> probed(
             ActorSystem<?> system, String plugin, Source<?, ?> probe, Throwable failure) {
-        return CompletionStageConverter.of(system, probe.map(any -> true).runWith(Sink.ignore(), system))
-                .handle((done, again) -> again == null ? failure : unavailable(plugin, failure));
+        return CompletionStageConverter.of(system, probe.map(_ -> true).runWith(Sink.ignore(), system))
+                .handle((_, again) -> again == null ? failure : unavailable(plugin, failure));
     }
 
     /** Returns the failure that ends a run because {@code plugin} cannot be read. */

@@ -73,7 +73,7 @@ final class SourceStates {
                                                 .runWith(Sink.seq(), system))
                                 .thenApply(page -> page.isEmpty()
                                         ? Optional.empty()
-                                        : Optional.of(Pair.create(Optional.of(page.get(page.size() - 1)), page))))
+                                        : Optional.of(Pair.create(Optional.of(page.getLast()), page))))
                 .mapConcat(page -> page);
     }
 

@@ -100,7 +100,7 @@ public final class BlockingRecords<T> {
     /** Passes the timeout to a request and waits for its result, as in {@code await(query::count)}. */
     public <R> R await(Function<Duration, CompletionStage<R>> request) {
         // The request may be a write.
-        return call(true, own -> own.<R>run(call -> request.apply(own.options.timeout())));
+        return call(true, own -> own.<R>run(_ -> request.apply(own.options.timeout())));
     }
 
     /** Runs the callbacks of a call on this thread. It has a deadline of its own, because the actor system may terminate. */
@@ -118,7 +118,7 @@ public final class BlockingRecords<T> {
                 next.run();
             }
             return result.join();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw RecordCall.unfinished(records.typeKey, "was interrupted", isWrite)
                     .withCaller();

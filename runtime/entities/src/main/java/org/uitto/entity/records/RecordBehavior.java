@@ -100,7 +100,7 @@ public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordComma
     @Override
     @SuppressWarnings("NullAway") // As for the empty state.
     protected final EventHandler<T, Changed<T>> eventHandler() {
-        return (state, changed) -> changed.value().orElse(null);
+        return (_, changed) -> changed.value().orElse(null);
     }
 
     @Override
@@ -115,11 +115,11 @@ public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordComma
         } else if (command instanceof Create<T> create) {
             return stored.isPresent()
                     ? Effect().reply(create.replyTo(), false)
-                    : Effect().persist(changedTo(create.value())).thenReply(create.replyTo(), after -> true);
+                    : Effect().persist(changedTo(create.value())).thenReply(create.replyTo(), _ -> true);
         } else if (command instanceof Delete<T> delete) {
             return stored.isEmpty()
                     ? Effect().reply(delete.replyTo(), false)
-                    : Effect().persist(new Changed<T>(Optional.empty())).thenReply(delete.replyTo(), after -> true);
+                    : Effect().persist(new Changed<T>(Optional.empty())).thenReply(delete.replyTo(), _ -> true);
         } else if (command instanceof Lookup<T> lookup) {
             return Effect()
                     .reply(

@@ -69,7 +69,7 @@ final class RecordCall<T, Result> {
                         },
                         system.executionContext());
         forward(outcome, result, options.executor());
-        var unused = result.whenComplete((value, failure) -> {
+        var unused = result.whenComplete((_, _) -> {
             timer.cancel();
             endAsk();
         });
@@ -146,7 +146,7 @@ final class RecordCall<T, Result> {
                 .map(id -> get(id).toCompletableFuture())
                 .toList();
         return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
-                .thenCompose(all -> {
+                .thenCompose(_ -> {
                     for (int i = 0; i < reads.size(); i++) {
                         String id = ids.get(i);
                         reads.get(i).join().ifPresent(value -> found.put(id, value));
@@ -189,6 +189,6 @@ final class RecordCall<T, Result> {
                             return command.apply(replyTo);
                         },
                         options.timeout());
-        return onExecutor(reply).whenComplete((value, failure) -> openAsk.set(null));
+        return onExecutor(reply).whenComplete((_, _) -> openAsk.set(null));
     }
 }

@@ -35,7 +35,7 @@ final class RecordListing<T> {
 
     /** Omits a record that has left the query's range since its row was read. */
     CompletionStage<Map<String, T>> list(View<T, ?> view, ViewQuery<?> query) {
-        return addRows(query, Optional.empty()).thenApply(all -> {
+        return addRows(query, Optional.empty()).thenApply(_ -> {
             found.entrySet()
                     .removeIf(entry -> view.rowsOf(entry.getKey(), entry.getValue()).stream()
                             .noneMatch(row -> query.selects(row.key())));
@@ -91,6 +91,6 @@ final class RecordListing<T> {
                     found.putAll((Map<String, T>) records);
                     return found;
                 })
-                .exceptionallyCompose(failure -> inPages.get());
+                .exceptionallyCompose(_ -> inPages.get());
     }
 }

@@ -82,7 +82,7 @@ final class RecordUpdate<T> {
             return unknown.isEmpty()
                     ? attempt(current, Optional.empty(), next)
                     : refuseUnlessOutdated(current, unknown, next)
-                            .thenCompose(outdated -> attempt(current, current.value(), next));
+                            .thenCompose(_ -> attempt(current, current.value(), next));
         }
     }
 

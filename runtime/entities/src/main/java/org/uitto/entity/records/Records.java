@@ -189,7 +189,7 @@ public final class Records<T> {
     public CompletionStage<Done> put(String id, T value) {
         T own = copyOf(Objects.requireNonNull(value, "The record to put is null"));
         requireNoTransaction();
-        return write(id, stored -> own, Optional.of(own), stored -> Done.done());
+        return write(id, _ -> own, Optional.of(own), _ -> Done.done());
     }
 
     private <R> CompletionStage<R> write(
@@ -197,9 +197,9 @@ public final class Records<T> {
         EntityRef<RecordCommand<T>> ref = refFor(id);
         CompletableFuture<Done> turn = new CompletableFuture<>();
         CompletableFuture<R> result = run(call -> call.onExecutor(turn)
-                .thenCompose(ready -> new RecordUpdate<>(call, ref, change, initial).start())
+                .thenCompose(_ -> new RecordUpdate<>(call, ref, change, initial).start())
                 .thenApply(toResult));
-        CompletableFuture<Done> ended = result.handle((value, failure) -> Done.done());
+        CompletableFuture<Done> ended = result.handle((_, _) -> Done.done());
         CompletionStage<Done> previous =
                 Objects.requireNonNullElse(lastUpdates.put(id, ended), completedFuture(Done.done()));
         previous.thenAccept(turn::complete);

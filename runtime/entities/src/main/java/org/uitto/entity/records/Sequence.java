@@ -82,7 +82,7 @@ public final class Sequence {
             pending = reserve(end).thenApply(this::use).toCompletableFuture();
             reservation = pending;
         }
-        return pending.thenCompose(reserved -> next());
+        return pending.thenCompose(_ -> next());
     }
 
     /** Like {@link #next}, but waits as {@link BlockingRecords} does. */
@@ -90,7 +90,7 @@ public final class Sequence {
         CompletableFuture<Long> number = next().toCompletableFuture();
         return number.isDone() && !number.isCompletedExceptionally()
                 ? number.join()
-                : calls.blocking().await(timeout -> number);
+                : calls.blocking().await(_ -> number);
     }
 
     private synchronized long use(long blockEnd) {

@@ -59,11 +59,11 @@ final class SequenceBehavior extends ReplicatedBehavior<Reserve, Reserved, Reser
 
     @Override
     protected EventHandler<Reserved, Reserved> eventHandler() {
-        return (state, reserved) -> reserved;
+        return (_, reserved) -> reserved;
     }
 
     private Reserved next(Reserved state, long lowest) {
-        int restore = restoreIds.isEmpty() ? state.restore() : restoreIds.get(restoreIds.size() - 1);
+        int restore = restoreIds.isEmpty() ? state.restore() : restoreIds.getLast();
         long first = Math.max(state.end(), lowest);
         if (restore != state.restore()) {
             first = Math.addExact(first, Sequence.SKIPPED_BY_RESTORE);

@@ -167,7 +167,7 @@ final class Attempt implements Transaction {
     @SuppressWarnings("unchecked") // The constraint is one of these records.
     public <T> Optional<T> find(Unique<T> unique, Key key) {
         Predicate<T> hasKey = value -> unique.keyOf(value).equals(Optional.of(key));
-        requireUnaffected("find", unique.typeKey(), (id, value) -> hasKey.test((T) value));
+        requireUnaffected("find", unique.typeKey(), (_, value) -> hasKey.test((T) value));
         return reads.lookup(unique, key)
                 .<T>flatMap(id -> copyOf(load(unique.typeKey(), id)))
                 .filter(hasKey);
@@ -230,7 +230,7 @@ final class Attempt implements Transaction {
 
     @Override
     public <T> Map<String, T> all(EntityTypeKey<RecordCommand<T>> type) {
-        requireUnaffected("list all records", type, (id, value) -> true);
+        requireUnaffected("list all records", type, (_, _) -> true);
         return recordsOf(type, reads.entityIds(type));
     }
 
@@ -293,7 +293,7 @@ final class Attempt implements Transaction {
         records.merge(
                 new Id(type, entityId),
                 new Known(Optional.empty(), "", value, true),
-                (earlier, added) -> new Known(earlier.before, earlier.version, value, true));
+                (earlier, _) -> new Known(earlier.before, earlier.version, value, true));
     }
 
     @Override

@@ -100,7 +100,7 @@ final class CallExpansion {
     private TransactionOutcome replyTo(TransactionOutcome outcome, int resultStep, byte[] encoded) {
         if (outcome.kind() == Kind.REFUSED) {
             int step = outcome.header().step();
-            String reason = writes.describeRefusal(step, outcome.values().get(0));
+            String reason = writes.describeRefusal(step, outcome.values().getFirst());
             return new TransactionOutcome.Header(Kind.REFUSED, step, reason, new byte[0]).with(outcome.values());
         } else if (outcome.kind() != Kind.DONE) {
             return outcome;

@@ -34,12 +34,12 @@ final class FirstTypeSearch implements Reads {
         Procedure<?> copy = client.results.copy(procedure); // The caller may pass the same object again.
         try {
             var unused = writes.collect(() -> copy.run(attempt));
-        } catch (Interruption e) {
+        } catch (Interruption _) {
             // As intended.
         } catch (Throwable thrown) {
             ApplicationExceptionPolicy.contain(thrown); // The next run throws it again.
         }
-        return writes.steps.isEmpty() ? search.found : writes.steps.get(0).type();
+        return writes.steps.isEmpty() ? search.found : writes.steps.getFirst().type();
     }
 
     private Interruption end(EntityTypeKey<?> type) {

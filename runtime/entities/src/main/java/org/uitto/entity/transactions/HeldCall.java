@@ -80,7 +80,7 @@ final class HeldCall {
             Attempt attempt = new Attempt(client, writes, reads, Set.of(StateReads.VERSION));
             outcome = TransactionOutcome.result(
                     TransactionKey.encode(writes.collect(() -> procedure.run(attempt)), results), List.of());
-        } catch (ProcedureCall.Interruption e) {
+        } catch (ProcedureCall.Interruption _) {
             outcome = TransactionOutcome.done(List.of()); // Replaced below.
         } catch (Throwable thrown) {
             outcome = CallExpansion.thrown(ApplicationExceptionPolicy.contain(thrown));
@@ -104,9 +104,9 @@ final class HeldCall {
             String name,
             Duration timeout,
             CompletionStage<?> result) {
-        ScanMessage.Opened opened = (ScanMessage.Opened) running.values().get(0);
+        ScanMessage.Opened opened = (ScanMessage.Opened) running.values().getFirst();
         SharedKillSwitch cancellation = KillSwitches.shared(name);
-        var unused = result.whenComplete((value, failure) -> cancellation.shutdown());
+        var unused = result.whenComplete((_, _) -> cancellation.shutdown());
         return CompletionStageConverter.direct(new ChunkReader(client.node, opened, name, ChunkReader.SHORT_SILENCE)
                         .pages(1)
                         .completionTimeout(timeout)

@@ -60,7 +60,7 @@ final class LogRoutes {
         }
         router.confirm(timeout)
                 // The count is refused while a move copies the type, and then repeated.
-                .thenCompose(confirmed -> router.ask(timeout, (layout, remaining) -> probe(router, type, layout)))
+                .thenCompose(_ -> router.ask(timeout, (layout, _) -> probe(router, type, layout)))
                 .whenComplete((found, failure) -> {
                     if (failure == null && found.log.isPresent()) {
                         known.put(router, found);
@@ -77,15 +77,13 @@ final class LogRoutes {
 
     /** Like {@link #resolve}, but asks whether the type has moved even if its route is known. */
     CompletableFuture<Route> confirm(EntityTypeRouter router, EntityTypeKey<?> type) {
-        return router.confirm(timeout)
-                .thenCompose(layout -> resolve(router, type))
-                .toCompletableFuture();
+        return router.confirm(timeout).thenCompose(_ -> resolve(router, type)).toCompletableFuture();
     }
 
     /** A count takes the path of the commands. A second one cannot pass a gate that is still releasing them. */
     private CompletionStage<Route> probe(EntityTypeRouter router, EntityTypeKey<?> type, GroupLayout layout) {
         ActorRef<EntityCommand<Object>> host = router.host();
-        SliceRange range = layout.ranges().get(0);
+        SliceRange range = layout.ranges().getFirst();
         String part = range.groupOf(type);
         if (layout.ranges().size() > 1) {
             return completedFuture(new Route(layout, host, part, Optional.empty(), List.of()));
@@ -100,7 +98,7 @@ final class LogRoutes {
                         router.node().system().scheduler()));
         return count.get()
                 .thenCompose(first -> router.gate().isEmpty() ? completedFuture(first) : count.get())
-                .thenApply(last -> {
+                .thenApply(_ -> {
                     Optional<String> log = router.node().logOf(part);
                     List<String> formerLogs = layout.vacated().stream()
                             .flatMap(left -> router.node().logOf(left.groupOf(type)).stream())

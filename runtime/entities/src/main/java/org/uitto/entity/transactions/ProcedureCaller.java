@@ -75,7 +75,7 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
     }
 
     private Kind kind() {
-        return new Kind(procedure.getClass(), types.get(0));
+        return new Kind(procedure.getClass(), types.getFirst());
     }
 
     CompletionStage<R> start() {
@@ -117,8 +117,8 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
         CompletionStage<TransactionOutcome> sent = client.sender.send(
                 steps, level == null ? Transact.Mode.COMMIT : Transact.Mode.READ, this, deadline.remaining());
         if (key.isPresent()) {
-            var unused = result.whenComplete(
-                    (value, failure) -> sent.toCompletableFuture().cancel(false));
+            var unused =
+                    result.whenComplete((_, _) -> sent.toCompletableFuture().cancel(false));
         }
         await(sent, this::onFailure);
     }
@@ -174,7 +174,7 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
     @Override
     public @Nullable Consistency level() {
         if (level instanceof Consistency.After after) {
-            GroupLayout layout = client.sharding.groupsOf(types.get(0)).knownLayout();
+            GroupLayout layout = client.sharding.groupsOf(types.getFirst()).knownLayout();
             boolean isOfLog = after.token().others().isEmpty()
                     && layout != null
                     && layout.splits().isEmpty();
@@ -215,11 +215,11 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
     private void complete(TransactionOutcome outcome) {
         TransactionOutcome.Header header = outcome.header();
         if (outcome.kind() == TransactionOutcome.Kind.THROWN) {
-            Throwable thrown = ((StatusReply<?>) outcome.values().get(0)).getError();
+            Throwable thrown = ((StatusReply<?>) outcome.values().getFirst()).getError();
             result.completeExceptionally(RemoteStackTrace.restore(thrown, header.entityId()));
         } else if (outcome.kind() == TransactionOutcome.Kind.REFUSED) {
             result.completeExceptionally(WriteSteps.refusal(
-                    header.entityId(), header.step(), outcome.values().get(0)));
+                    header.entityId(), header.step(), outcome.values().getFirst()));
         } else {
             try {
                 result.complete(TransactionKey.resultOf(outcome, client.results));
@@ -233,7 +233,7 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
         if (cause instanceof IllegalStateException && hasEarlierTypes) {
             // A type of an earlier call has left the log, but this call may not need it.
             client.typesOfCalls.remove(kind());
-            types = List.of(types.get(0));
+            types = List.of(types.getFirst());
             hasEarlierTypes = false;
             send();
         } else if (cause instanceof ReplicationException.ViewUnavailable view

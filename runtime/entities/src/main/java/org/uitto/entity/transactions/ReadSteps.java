@@ -102,7 +102,7 @@ final class ReadSteps implements Reads {
 
     /** Returns whether the attempt has seen a single moment, so that there is nothing to check unless it writes. */
     boolean isAtomic() {
-        return hashes.isEmpty() || (hashes.size() == 1 && hashes.get(0).length > 0);
+        return hashes.isEmpty() || (hashes.size() == 1 && hashes.getFirst().length > 0);
     }
 
     /** Returns the reply to a command, which the commit must get again. */
@@ -112,12 +112,12 @@ final class ReadSteps implements Reads {
         TransactionStep step = client.step(type, command);
         TransactionOutcome outcome = await(send(step));
         add(step, outcome.header().bytes());
-        return outcome.values().get(0);
+        return outcome.values().getFirst();
     }
 
     private void add(TransactionStep step, byte[] hash) {
         if (!steps.isEmpty()) {
-            client.sender.requireOneLog(steps.get(0), step);
+            client.sender.requireOneLog(steps.getFirst(), step);
         }
         steps.add(step);
         hashes.add(hash);
@@ -171,7 +171,7 @@ final class ReadSteps implements Reads {
                             .map(id -> send(client.step(type, getOf(id))))
                             .toList();
             for (TransactionOutcome outcome : ofRecords(type, () -> await(StageResults.all(sent)))) {
-                replies.add((RecordCommand.Current<?>) outcome.values().get(0));
+                replies.add((RecordCommand.Current<?>) outcome.values().getFirst());
             }
         }
         return replies;
@@ -181,7 +181,7 @@ final class ReadSteps implements Reads {
         writes.requireRoom(steps.size(), "reads");
         return (RangeCommand.Mark) await(send(client.step(type, new RangeCommand.Watch<>(client.noReplyTo()))))
                 .values()
-                .get(0);
+                .getFirst();
     }
 
     private void protect(
@@ -214,7 +214,7 @@ final class ReadSteps implements Reads {
         if (hasMore && limit.isEmpty()) {
             throw writes.tooMany("rows of the " + view);
         }
-        byte[] lastKey = hasMore ? rows.get(rows.size() - 1).key().toBytes() : NOT_COMPARED;
+        byte[] lastKey = hasMore ? rows.getLast().key().toBytes() : NOT_COMPARED;
         protect(
                 view.typeKey(),
                 mark,

@@ -91,7 +91,7 @@ final class StateReads implements Reads {
     @Override
     public RecordCommand.Current<?> get(EntityTypeKey<?> type, String id) {
         var unused = new ShardingEnvelope<>(id, id); // Refuses an invalid id.
-        return getSelected(type, List.of(id)).get(0);
+        return getSelected(type, List.of(id)).getFirst();
     }
 
     @Override

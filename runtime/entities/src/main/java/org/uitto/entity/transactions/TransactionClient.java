@@ -172,7 +172,7 @@ final class TransactionClient implements Extension {
 
     /** Like {@link #await}, but throws the exception of a procedure itself. */
     <T> T awaitProcedure(CompletionStage<T> call, Duration timeout, boolean isRead) {
-        CompletionStage<Boolean> ended = call.handle((result, failure) -> true);
+        CompletionStage<Boolean> ended = call.handle((_, _) -> true);
         try {
             var unused = isRead ? awaitRead(ended, timeout) : await(ended, timeout);
             return call.toCompletableFuture().join();
@@ -225,9 +225,9 @@ final class TransactionClient implements Extension {
     private static void block(CompletableFuture<?> future, Duration limit) {
         try {
             future.get(limit.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (ExecutionException | TimeoutException _) {
             // The caller examines the future.
         }
     }

@@ -60,7 +60,7 @@ record TransactionKey(String key, long fingerprint) {
         }
         Pending<Object> pending = new Pending<>(bytes[0] == DONE);
         pending.complete(
-                bytes[0] == DONE ? Done.getInstance() : repeated.values().get(0));
+                bytes[0] == DONE ? Done.getInstance() : repeated.values().getFirst());
         return (R) pending;
     }
 }

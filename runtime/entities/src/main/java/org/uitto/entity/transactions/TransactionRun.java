@@ -147,7 +147,7 @@ final class TransactionRun<R> {
     /** Returns whether an update was refused only because this release reads its record differently, without losing a field. */
     private boolean needsNoCopy(TransactionOutcome outcome, Attempt attempt) {
         if (outcome.kind() != TransactionOutcome.Kind.REFUSED
-                || !(outcome.values().get(0) instanceof RecordCommand.CopyDiffers<?> differs)) {
+                || !(outcome.values().getFirst() instanceof RecordCommand.CopyDiffers<?> differs)) {
             return false;
         } else if (!differs.unknownFields().isEmpty()) {
             throw new ReplicationException.Rejected(

@@ -146,7 +146,7 @@ final class TransactionSender {
         request.steps.forEach(
                 step -> own.computeIfAbsent(step.router(), router -> routes.resolve(router, step.type())));
         CompletableFuture<Void> ready =
-                CompletableFuture.allOf(delay, allOf(own).thenCompose(found -> confirmIfRefused(request, own)));
+                CompletableFuture.allOf(delay, allOf(own).thenCompose(_ -> confirmIfRefused(request, own)));
         Waiting added = new Waiting(request, own, ready, result);
         synchronized (this) {
             int place = waiting.size();
@@ -156,7 +156,7 @@ final class TransactionSender {
             waiting.add(place, added);
             hasWaiting = true;
         }
-        var unused = ready.whenComplete((done, failure) -> sendReady());
+        var unused = ready.whenComplete((_, _) -> sendReady());
         node.schedule(request.timeout, () -> expire(added));
     }
 
@@ -238,7 +238,7 @@ final class TransactionSender {
             TransactionStep step = steps.get(number);
             Route route = found.get(number);
             if (route.log().isEmpty() || (log != null && !log.equals(route.log().get()))) {
-                return outsideOfLog(step.type(), route, steps.get(0).type(), log);
+                return outsideOfLog(step.type(), route, steps.getFirst().type(), log);
             } else if (step.onlyLog().isPresent() && !step.onlyLog().equals(route.log())) {
                 return outsideOfLog("The transaction had no effect, because it is limited to "
                         + step.onlyLog().get() + ", but "
@@ -259,7 +259,7 @@ final class TransactionSender {
             steps.add(new InPart(route.part(), request.steps.get(number).command()));
             formerLogs.addAll(route.formerLogs());
         }
-        askUnlessStored(found.get(0).log().orElseThrow(), formerLogs, steps, request, result);
+        askUnlessStored(found.getFirst().log().orElseThrow(), formerLogs, steps, request, result);
     }
 
     /**
@@ -430,7 +430,11 @@ final class TransactionSender {
             } else if (groups.isEmpty()) {
                 result.complete(TransactionOutcome.done(List.of()));
             } else {
-                ask(groups.get(0), List.of(), new Request(0, List.of(), Transact.Mode.COMMIT, header, timeout), result);
+                ask(
+                        groups.getFirst(),
+                        List.of(),
+                        new Request(0, List.of(), Transact.Mode.COMMIT, header, timeout),
+                        result);
             }
         });
         return result;

@@ -176,7 +176,7 @@ final class WriteSteps implements Writes {
     void complete(TransactionOutcome outcome) {
         if (outcome.kind() == TransactionOutcome.Kind.REFUSED) {
             int step = outcome.header().step();
-            Object reply = outcome.values().get(0);
+            Object reply = outcome.values().getFirst();
             throw refusal(describeRefusal(step, reply), step, reply);
         }
         for (int i = 0; i < replies.size(); i++) {

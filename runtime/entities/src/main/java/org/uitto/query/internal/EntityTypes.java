@@ -66,7 +66,7 @@ final class EntityTypes {
     private synchronized CompletionStage<EntityTypeInfo> at(int position) {
         return position < types.size()
                 ? CompletableFuture.completedFuture(types.get(position))
-                : nextAddition.thenCompose(added -> at(position));
+                : nextAddition.thenCompose(_ -> at(position));
     }
 
     /**
@@ -93,7 +93,7 @@ final class EntityTypes {
         GroupId group;
         try {
             group = new GroupId(withDefaults(name).key().group());
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Source.empty(); // No type can have this name.
         }
         var operations = Raft.get(system).operations();
@@ -109,12 +109,12 @@ final class EntityTypes {
                                                 .placesAt(contact, SEARCH_TIMEOUT)
                                                 .thenApply(places -> List.copyOf(
                                                         places.logs().keySet())))
-                                .exceptionally(unreachable -> List.of())));
+                                .exceptionally(_ -> List.of())));
         return (mode == QueryMode.LIVE
                         ? Source.repeat(answers).throttle(1, SEARCH_INTERVAL).flatMapConcat(round -> round)
                         : answers)
                 .filter(groups -> groups.contains(group))
                 .take(1)
-                .map(groups -> withDefaults(name));
+                .map(_ -> withDefaults(name));
     }
 }

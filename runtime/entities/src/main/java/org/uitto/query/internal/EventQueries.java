@@ -110,7 +110,7 @@ public final class EventQueries {
                     ? Source.from(known)
                     : failIfNone(types.live().filter(EntityTypeInfo::hasTags), timeout, noTypes)
                             .flatMapConcat(type ->
-                                    check.admit(type.key(), 0, LAST_SLICE).map(count -> type));
+                                    check.admit(type.key(), 0, LAST_SLICE).map(_ -> type));
             Predicate<Happened> hasTag = event -> event.tags().contains(tag);
             SliceReader reader = reader(mode, check::eventsBySlices);
             return withOffsets(
@@ -255,7 +255,7 @@ public final class EventQueries {
     }
 
     private SliceReader entityReader(String entityId, QueryMode mode) {
-        return (key, minSlice, maxSlice, after) -> mode == QueryMode.LIVE
+        return (key, _, _, after) -> mode == QueryMode.LIVE
                 ? events.eventsByEntityId(key, entityId, after)
                 : events.currentEventsByEntityId(key, entityId, after);
     }
@@ -338,12 +338,12 @@ public final class EventQueries {
 
     /** Creates the source for each materialization. */
     private static <T> Source<T, NotUsed> deferred(Supplier<Source<T, NotUsed>> source) {
-        return Source.lazySource(source::get).mapMaterializedValue(started -> NotUsed.getInstance());
+        return Source.lazySource(source::get).mapMaterializedValue(_ -> NotUsed.getInstance());
     }
 
     /** Fails a live query that would otherwise wait forever without a type to read. */
     static Source<EntityTypeInfo, NotUsed> failIfNone(
             Source<EntityTypeInfo, NotUsed> types, Duration timeout, Supplier<IllegalStateException> failure) {
-        return types.initialTimeout(timeout).mapError(TimeoutException.class, none -> failure.get());
+        return types.initialTimeout(timeout).mapError(TimeoutException.class, _ -> failure.get());
     }
 }

@@ -44,7 +44,7 @@ public final class PersistenceIdQueries {
     /** Streams the part of {@link #current} that follows {@code afterId}. */
     public Source<String, NotUsed> after(Optional<String> afterId) {
         return Source.single(afterId).flatMapConcat(after -> {
-            List<EntityTypeInfo> all = types.known(type -> true).stream()
+            List<EntityTypeInfo> all = types.known(_ -> true).stream()
                     .sorted(Comparator.comparing(type -> type.key().name()))
                     .toList();
             if (all.isEmpty()) {
@@ -72,7 +72,7 @@ public final class PersistenceIdQueries {
                     "Cannot list the persistence ids after " + persistenceId + ": it matches " + matching.size()
                             + " entity types, not one. Use currentPersistenceIds() without paging.");
         }
-        return matching.get(0);
+        return matching.getFirst();
     }
 
     /** Streams the ids of the existing entities and then of new ones, each once. Keeps them in memory. */

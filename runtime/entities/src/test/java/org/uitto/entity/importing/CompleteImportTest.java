@@ -94,7 +94,7 @@ class CompleteImportTest {
 
     @BeforeEach
     void host() {
-        ClusterSharding.get(system).init(Entity.of(key, context -> new Till()).withGroups(1));
+        ClusterSharding.get(system).init(Entity.of(key, _ -> new Till()).withGroups(1));
     }
 
     @Test
@@ -155,7 +155,7 @@ class CompleteImportTest {
         ImportOutcome plain = get(tills().run());
         assertSkipped(plain, "anna", "withSnapshotAdapter");
         assertSkipped(plain, "no-snapshot", "jdbc-snapshot-store has no snapshot");
-        assertSkipped(get(tills().translatingSnapshots(stored -> "text").run()), "anna", "is a java.lang.String");
+        assertSkipped(get(tills().translatingSnapshots(_ -> "text").run()), "anna", "is a java.lang.String");
         assertSkipped(get(adapted().translating(List::of).run()), "anna", "translatingSnapshots");
         assertSkipped(
                 get(adapted()

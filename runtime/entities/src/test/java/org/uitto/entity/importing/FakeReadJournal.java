@@ -57,7 +57,7 @@ final class FakeReadJournal implements CurrentPersistenceIdsQuery, CurrentEvents
     /** Appends one event that an adapter expands to {@code events}. */
     void writeAsOne(String persistenceId, Object... events) {
         NavigableMap<Long, List<?>> history =
-                histories.computeIfAbsent(persistenceId, id -> new ConcurrentSkipListMap<>());
+                histories.computeIfAbsent(persistenceId, _ -> new ConcurrentSkipListMap<>());
         history.put(history.isEmpty() ? 1 : history.lastKey() + 1, List.of(events));
     }
 

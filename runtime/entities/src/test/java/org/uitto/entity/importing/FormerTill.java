@@ -37,7 +37,7 @@ final class FormerTill extends EventSourcedBehavior<FormerTill.Add, Added, Total
 
     @Override
     public CommandHandler<Add, Added, Total> commandHandler() {
-        return (total, add) -> Effect()
+        return (_, add) -> Effect()
                 .persist(add.amounts().stream().map(Added::new).toList())
                 .thenReply(add.replyTo(), Total::cents);
     }

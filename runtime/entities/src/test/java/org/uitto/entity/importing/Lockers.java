@@ -58,7 +58,7 @@ final class Lockers {
         @Override
         public CommandHandler<Put, Content> commandHandler() {
             return (before, put) -> (put.item().isEmpty() ? delete() : Effect().persist(new Content(put.item())))
-                    .thenReply(put.replyTo(), after -> before.item());
+                    .thenReply(put.replyTo(), _ -> before.item());
         }
     }
 
@@ -83,7 +83,7 @@ final class Lockers {
             return newCommandHandlerBuilder()
                     .forAnyState()
                     .onAnyCommand((before, put) ->
-                            Effect().persist(new Content(put.item())).thenReply(put.replyTo(), after -> before.item()));
+                            Effect().persist(new Content(put.item())).thenReply(put.replyTo(), _ -> before.item()));
         }
     }
 
@@ -125,12 +125,12 @@ final class Lockers {
         @Override
         public org.apache.pekko.persistence.typed.javadsl.CommandHandler<Put, Content, Content> commandHandler() {
             return (before, put) ->
-                    Effect().persist(new Content(put.item())).thenReply(put.replyTo(), after -> before.item());
+                    Effect().persist(new Content(put.item())).thenReply(put.replyTo(), _ -> before.item());
         }
 
         @Override
         public org.apache.pekko.persistence.typed.javadsl.EventHandler<Content, Content> eventHandler() {
-            return (state, event) -> event;
+            return (_, event) -> event;
         }
     }
 
@@ -153,12 +153,12 @@ final class Lockers {
         @Override
         public org.uitto.replicated.CommandHandler<Put, Content, Content> commandHandler() {
             return (before, put) ->
-                    Effect().persist(new Content(put.item())).thenReply(put.replyTo(), after -> before.item());
+                    Effect().persist(new Content(put.item())).thenReply(put.replyTo(), _ -> before.item());
         }
 
         @Override
         public EventHandler<Content, Content> eventHandler() {
-            return (state, event) -> event;
+            return (_, event) -> event;
         }
     }
 }

@@ -52,7 +52,7 @@ class UniqueDeclarationTest {
     @Test
     @SuppressWarnings("NullAway")
     void aScalaFunctionThatReturnsNullIsAnError() {
-        Unique<String> constraint = Uniques.of(Wallet.KEY, "sum", 1, state -> null);
+        Unique<String> constraint = Uniques.of(Wallet.KEY, "sum", 1, _ -> null);
 
         var failure = assertThrows(NullPointerException.class, () -> constraint.keyOf("state"));
 

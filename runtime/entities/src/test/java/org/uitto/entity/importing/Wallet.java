@@ -64,7 +64,7 @@ final class Wallet extends ReplicatedBehavior<Wallet.Command, Wallet.Event, Wall
     }
 
     static Entity<Command, ShardingEnvelope<Command>> entity() {
-        return Entity.of(KEY, context -> new Wallet());
+        return Entity.of(KEY, _ -> new Wallet());
     }
 
     @Override
@@ -85,10 +85,9 @@ final class Wallet extends ReplicatedBehavior<Wallet.Command, Wallet.Event, Wall
                 .forAnyState()
                 .onCommand(
                         Pay.class,
-                        (content, pay) ->
-                                Effect().persist(new Paid(pay.amount())).thenReply(pay.replyTo(), after -> after))
+                        (_, pay) -> Effect().persist(new Paid(pay.amount())).thenReply(pay.replyTo(), after -> after))
                 .onCommand(Look.class, (content, look) -> Effect().reply(look.replyTo(), content))
-                .onCommand(Count.class, (content, count) -> Effect().persist(new Counted()))
+                .onCommand(Count.class, (_, _) -> Effect().persist(new Counted()))
                 .build();
     }
 
@@ -102,7 +101,7 @@ final class Wallet extends ReplicatedBehavior<Wallet.Command, Wallet.Event, Wall
                     }
                     return content.with(paid.amount());
                 })
-                .onEvent(Counted.class, (content, counted) -> new Content(content.sum(), content.order(), true))
+                .onEvent(Counted.class, (content, _) -> new Content(content.sum(), content.order(), true))
                 .build();
     }
 }

@@ -98,7 +98,7 @@ public final class Account extends EventSourcedBehavior<Account.Command, Account
                 .onCommand(
                         Forward.class, forward -> Effect().none().thenSend(forward.to(), new Credit(forward.amount())))
                 .onCommand(Credit.class, credit -> Effect().persist(new Booked(credit.amount())))
-                .onCommand(Defer.class, defer -> Effect().stash())
+                .onCommand(Defer.class, _ -> Effect().stash())
                 .onCommand(
                         Decline.class,
                         objection ->

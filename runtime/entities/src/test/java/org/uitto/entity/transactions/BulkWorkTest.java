@@ -73,7 +73,7 @@ class BulkWorkTest {
     <T> List<String> forEach(Source<T, ?> items, Function<T, CompletionStage<?>> action) {
         return items.mapAsyncUnordered(
                         200,
-                        item -> completedFuture(item).thenCompose(action::apply).handle((result, failure) -> {
+                        item -> completedFuture(item).thenCompose(action::apply).handle((_, failure) -> {
                             if (failure != null
                                     && failure.getCause() instanceof ReplicationException e
                                     && !(e instanceof Rejected)) {
@@ -138,7 +138,7 @@ class BulkWorkTest {
         assertThrows(MalformedInputException.class, () -> importOwners(file));
         assertThrows(
                 CompletionException.class,
-                () -> forEach(Source.single(1), item -> failedFuture(new ReplicationException.NotLeader("No leader"))));
+                () -> forEach(Source.single(1), _ -> failedFuture(new ReplicationException.NotLeader("No leader"))));
     }
 
     /** The rest of the file would otherwise be one cell. */
@@ -161,7 +161,7 @@ class BulkWorkTest {
             List<String> problems = addTitles("anna");
 
             assertEquals(1, problems.size(), problems::toString);
-            assertTrue(problems.get(0).matches("pet-0: .*It has no name"), problems::toString);
+            assertTrue(problems.getFirst().matches("pet-0: .*It has no name"), problems::toString);
         }
         assertEquals(
                 1_200, joined(pets.query(Pet.BY_OWNER).prefix("anna", "Sir Rex").count(TIMEOUT)));

@@ -24,7 +24,7 @@ public final class Clinic {
     public record Pet(String ownerId, String name) implements KryoSerializable {
         public static final EntityTypeKey<RecordCommand<Pet>> KEY = RecordBehavior.typeKey("Pet");
         public static final View<Pet, Done> BY_OWNER =
-                View.of(KEY, "by-owner", 1, (id, pet) -> List.of(View.row(Key.of(pet.ownerId(), pet.name()))));
+                View.of(KEY, "by-owner", 1, (_, pet) -> List.of(View.row(Key.of(pet.ownerId(), pet.name()))));
     }
 
     private Clinic() {}

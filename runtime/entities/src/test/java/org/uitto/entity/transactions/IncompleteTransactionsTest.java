@@ -46,7 +46,7 @@ class IncompleteTransactionsTest {
                 KEY,
                 "by-tag",
                 1,
-                (id, tagged) ->
+                (_, tagged) ->
                         tagged.tags().stream().map(tag -> View.row(Key.of(tag))).toList());
     }
 
@@ -75,7 +75,7 @@ class IncompleteTransactionsTest {
                 IllegalStateException.class,
                 "parallel stream",
                 tx -> failureOf(CompletableFuture.runAsync(() -> tx.tell(anna, new Credit(1)))));
-        assertAborts(IllegalStateException.class, "returned a future", tx -> new CompletableFuture<Done>());
+        assertAborts(IllegalStateException.class, "returned a future", _ -> new CompletableFuture<Done>());
     }
 
     @Test
@@ -101,7 +101,7 @@ class IncompleteTransactionsTest {
         assertAborts(
                 IllegalStateException.class,
                 "Put the Try around",
-                tx -> new scala.util.Failure<>(new ArithmeticException()));
+                _ -> new scala.util.Failure<>(new ArithmeticException()));
         assertAborts(IllegalStateException.class, "return or break", tx -> {
             scala.util.Try<Object> jump = new scala.util.Failure<>(new scala.runtime.NonLocalReturnControl<>(tx, 1));
             return jump.get();
@@ -122,7 +122,7 @@ class IncompleteTransactionsTest {
                 .unsafeUpcast();
 
         Map.of(region, new ShardingEnvelope<>("anna", new Credit(1)), extracting, new Credit(1))
-                .forEach((ref, command) -> assertAborts(IllegalStateException.class, "would bypass", tx -> {
+                .forEach((ref, command) -> assertAborts(IllegalStateException.class, "would bypass", _ -> {
                     ref.tell(command);
                     return Done.done();
                 }));
@@ -133,7 +133,7 @@ class IncompleteTransactionsTest {
         assertAborts(
                 IllegalStateException.class,
                 "Erase the entity after",
-                tx -> EntityErasure.of(cluster.client).erase(Account.KEY, "carl", TIMEOUT));
+                _ -> EntityErasure.of(cluster.client).erase(Account.KEY, "carl", TIMEOUT));
     }
 
     @Test

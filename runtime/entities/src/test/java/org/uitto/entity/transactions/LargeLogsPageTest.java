@@ -122,7 +122,7 @@ class LargeLogsPageTest {
             assertTrue(
                     joined(transactions.withIdempotencyKey("call", "x").in("eu").call(new Create("eu", "3"))));
             int result = call;
-            assertEquals(0, eu.withIdempotencyKey("no step", "x").<Integer>run(tx -> result));
+            assertEquals(0, eu.withIdempotencyKey("no step", "x").<Integer>run(_ -> result));
         }
 
         assertEquals(Set.of("1", "2", "3"), records(EU.orders()).all().keySet());
@@ -155,7 +155,7 @@ class LargeLogsPageTest {
         assertFails(IllegalArgumentException.class, () -> transactions.in("shared-eu"), "without the prefix");
         assertFails(
                 ReplicationException.NotLeader.class,
-                () -> transactions.in("asia").withIdempotencyKey("key", "x").run(tx -> 1),
+                () -> transactions.in("asia").withIdempotencyKey("key", "x").run(_ -> 1),
                 "no node runs the log shared-asia",
                 "shared-eu");
     }

@@ -45,7 +45,7 @@ class MutableRecordsTest {
             KEY,
             "by-tag",
             1,
-            (id, photo) ->
+            (_, photo) ->
                     photo.tags().stream().map(tag -> View.row(Key.of(tag))).toList());
 
     private final TransactionCluster cluster = new TransactionCluster("", "a");

@@ -56,7 +56,7 @@ public class ProceduresTest {
     record Custom(String name) implements Procedure<Object> {
         @Override
         public Object run(Transaction tx) {
-            return FUNCTIONS.getOrDefault(name, any -> name).apply(tx);
+            return FUNCTIONS.getOrDefault(name, _ -> name).apply(tx);
         }
     }
 
@@ -65,7 +65,7 @@ public class ProceduresTest {
         public Integer run(Transaction tx) {
             int count = 0;
             while (!ids.isEmpty()) {
-                String id = ids.remove(0);
+                String id = ids.removeFirst();
                 tx.get(Owner.KEY, "drained");
                 tx.put(Pet.KEY, id, new Pet("drained", "pet"));
                 count++;
@@ -198,7 +198,7 @@ public class ProceduresTest {
 
     @Test
     void stackOverflowAndEndlessReadsFailOnlyTheirCall() {
-        assertInstanceOf(StackOverflowError.class, failureAfterWrite(tx -> depthOf(0)));
+        assertInstanceOf(StackOverflowError.class, failureAfterWrite(_ -> depthOf(0)));
         assertRefused("endless loop", failureAfterWrite(tx -> {
             while (tx.get(Owner.KEY, "never").isPresent()) {
                 tx.get(Pet.KEY, "never");
@@ -254,16 +254,16 @@ public class ProceduresTest {
 
     @Test
     void refusesWhatAnotherProcessCouldNotRead() {
-        assertThrows(InvalidArgumentException.class, () -> transactions.call(tx -> 1));
+        assertThrows(InvalidArgumentException.class, () -> transactions.call(_ -> 1));
         assertThrows(InvalidArgumentException.class, () -> transactions.call(new Inner()));
         assertThrows(InvalidArgumentException.class, () -> transactions.call(new WithThread(Thread.currentThread())));
-        assertRefused("must be serializable", failureAfterWrite(tx -> Thread.currentThread()));
+        assertRefused("must be serializable", failureAfterWrite(_ -> Thread.currentThread()));
     }
 
     @Test
     void refusesAResultThatCannotBeSent() {
-        assertRefused("uitto.pieces.max-bytes", failureAfterWrite(tx -> new byte[9 << 20]));
-        assertRefused("in a record of your own", failureAfterWrite(tx -> List.of(new ViewRow<>("id", Key.of(1), ""))));
+        assertRefused("uitto.pieces.max-bytes", failureAfterWrite(_ -> new byte[9 << 20]));
+        assertRefused("in a record of your own", failureAfterWrite(_ -> List.of(new ViewRow<>("id", Key.of(1), ""))));
     }
 
     @Test
@@ -279,13 +279,13 @@ public class ProceduresTest {
     void refusesABrokenRuleEvenIfThatIsCaught() {
         Map<String, Function<Transaction, Object>> uses = Map.of(
                 "after its write", tx -> tx.all(Owner.KEY),
-                "cannot be nested", tx -> transactions.call(new Orphans()),
+                "cannot be nested", _ -> transactions.call(new Orphans()),
                 "skip", tx -> tx.rows(tx.query(Pet.BY_OWNER).skip(1)));
 
         uses.forEach((text, use) -> assertRefused(text, failureAfterWrite(tx -> {
             try {
                 return use.apply(tx);
-            } catch (IllegalStateException e) {
+            } catch (IllegalStateException _) {
                 return 0;
             }
         })));
@@ -341,12 +341,12 @@ public class ProceduresTest {
         sequence.nextBlocking(); // It has a block.
         var proxy = Raft.get(cluster.client).ref(Object.class, TransactionCluster.LOG);
         List<Function<Transaction, Object>> requests = List.of(
-                tx -> sequence.nextBlocking(),
-                tx -> cluster.records(Pet.KEY).get("any"),
-                tx -> balanceOf(cluster.account("any")),
+                _ -> sequence.nextBlocking(),
+                _ -> cluster.records(Pet.KEY).get("any"),
+                _ -> balanceOf(cluster.account("any")),
                 tx -> joined(tx.query(Pet.BY_OWNER).count(TIMEOUT)),
-                tx -> joined(cluster.account("any").<Long>read(Consistency.local(), Account.GetBalance::new, TIMEOUT)),
-                tx -> {
+                _ -> joined(cluster.account("any").<Long>read(Consistency.local(), Account.GetBalance::new, TIMEOUT)),
+                _ -> {
                     proxy.tell("any");
                     return 0;
                 });
@@ -355,7 +355,7 @@ public class ProceduresTest {
             assertRefused("bypass", failureAfterWrite(tx -> {
                 try {
                     return request.apply(tx);
-                } catch (RuntimeException e) {
+                } catch (RuntimeException _) {
                     return 0;
                 }
             }));
@@ -378,7 +378,7 @@ public class ProceduresTest {
             return tx.create(Pet.KEY, "many-0", new Pet("many", "pet"));
         }));
         Function<Integer, Custom> reading = times -> custom(tx -> IntStream.range(0, times)
-                .map(i -> tx.rows(tx.query(Pet.BY_OWNER).prefix("many")).size())
+                .map(_ -> tx.rows(tx.query(Pet.BY_OWNER).prefix("many")).size())
                 .sum());
 
         assertEquals(Procedure.MAX_READS, call(reading.apply(50)));

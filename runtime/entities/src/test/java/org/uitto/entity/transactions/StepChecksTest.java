@@ -59,18 +59,18 @@ class StepChecksTest {
 
         @Override
         protected CommandHandler<Command, String, String> commandHandler() {
-            return (state, command) -> command instanceof Timed timed
+            return (_, command) -> command instanceof Timed timed
                     ? Effect()
                             .persist("timed")
                             .thenReply(
                                     timed.replyTo(),
-                                    after -> new Zoned(timed.time().getZone().getId(), TIME))
+                                    _ -> new Zoned(timed.time().getZone().getId(), TIME))
                     : Effect().persist("strict");
         }
 
         @Override
         protected EventHandler<String, String> eventHandler() {
-            return (state, event) -> event;
+            return (_, event) -> event;
         }
     }
 
@@ -87,7 +87,7 @@ class StepChecksTest {
     @Test
     void stepsAreCheckedCopiedAndTraced() {
         ActorSystem<Void> node = cluster.nodes.system("a");
-        ClusterSharding.get(node).init(Entity.of(KEY, context -> new Echo()));
+        ClusterSharding.get(node).init(Entity.of(KEY, _ -> new Echo()));
         List<String> traced = trace(node);
         List<Zoned> replies = new ArrayList<>();
 

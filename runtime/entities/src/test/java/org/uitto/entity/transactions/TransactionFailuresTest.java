@@ -91,7 +91,7 @@ class TransactionFailuresTest {
         ViewQuery<Done> feed = pets.prefixes(
                 IntStream.range(0, 5_000).mapToObj(i -> Key.of("friend-" + i)).toList());
         Function<Integer, Function<Transaction, ?>> repeated = count ->
-                tx -> IntStream.range(0, count).map(i -> tx.rows(feed).size()).sum();
+                tx -> IntStream.range(0, count).map(_ -> tx.rows(feed).size()).sum();
 
         assertEquals(
                 List.of(false, true, true),
@@ -104,7 +104,7 @@ class TransactionFailuresTest {
     @Test
     void aViewThatTheLeaderLacksWorksUnlessItsTypeKeepsChanging() {
         EntityTypeKey<RecordCommand<Pet>> key = RecordBehavior.typeKey("Cat");
-        View<Pet, Done> view = View.of(key, "by-name", 1, (id, cat) -> List.of(View.row(Key.of(cat.name()))));
+        View<Pet, Done> view = View.of(key, "by-name", 1, (_, cat) -> List.of(View.row(Key.of(cat.name()))));
         var cats = Entity.of(key, context -> new RecordBehavior<Pet>(context) {});
         putElsewhere(Owner.KEY, "first", new Owner("first@"));
         String leader = joined(Raft.get(cluster.nodes.system("a"))
@@ -181,7 +181,7 @@ class TransactionFailuresTest {
                     if (limit.compareTo(Duration.ofSeconds(1)) < 0) {
                         Thread.currentThread().interrupt();
                     } else {
-                        future.handle((result, failure) -> true).join();
+                        future.handle((_, _) -> true).join();
                     }
                 });
         var run = new TransactionRun<>(

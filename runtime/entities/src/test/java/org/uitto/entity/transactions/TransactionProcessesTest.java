@@ -82,8 +82,8 @@ class TransactionProcessesTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder = Path.of("");
 
-    private final Map<String, String> addresses = NODES.stream()
-            .collect(Collectors.toMap(node -> node, node -> "127.0.0.1:" + LoopbackCluster.nextFreePort()));
+    private final Map<String, String> addresses =
+            NODES.stream().collect(Collectors.toMap(node -> node, _ -> "127.0.0.1:" + LoopbackCluster.nextFreePort()));
     private final String settings = "include required(classpath(\"uitto.conf\"))\n"
             + NODES.stream()
                     .map(node -> "uitto.members." + node + " = \"" + addresses.get(node) + "\"\n")
@@ -205,7 +205,7 @@ class TransactionProcessesTest {
     private boolean openAccounts() {
         joined(transactions
                 .withIdempotencyKey("open", "open")
-                .submit(tx -> tx.tell(accounts.get(0), new Account.Credit(TOTAL))));
+                .submit(tx -> tx.tell(accounts.getFirst(), new Account.Credit(TOTAL))));
         return true;
     }
 
@@ -322,7 +322,7 @@ class TransactionProcessesTest {
                                 .distinct()
                                 .toList(),
                         leaders -> leaders.size() == 1)
-                .get(0);
+                .getFirst();
     }
 
     private void start(List<String> nodes) throws IOException {

@@ -216,13 +216,12 @@ class TransactionsTest {
         assertMisuse(
                 "at most 1000 writes",
                 tx -> IntStream.rangeClosed(0, Writes.MAX_STEPS)
-                        .mapToObj(i -> tx.tell(emil, new Credit(1)))
+                        .mapToObj(_ -> tx.tell(emil, new Credit(1)))
                         .toList());
-        assertMisuse("cannot be nested", tx -> transactions.submit(inner -> inner.tell(emil, new Credit(1))));
-        assertMisuse("Use tx.create", tx -> owners.create("emil", new Owner("emil")));
-        assertMisuse(
-                "Use tx.create", tx -> Records.of(cluster.client, Owner.KEY).update("emil", old -> old));
-        assertMisuse("Use the methods of tx", tx -> balanceOf(emil));
+        assertMisuse("cannot be nested", _ -> transactions.submit(inner -> inner.tell(emil, new Credit(1))));
+        assertMisuse("Use tx.create", _ -> owners.create("emil", new Owner("emil")));
+        assertMisuse("Use tx.create", _ -> Records.of(cluster.client, Owner.KEY).update("emil", old -> old));
+        assertMisuse("Use the methods of tx", _ -> balanceOf(emil));
         assertMisuse(
                 "Account is not a type of records", tx -> tx.get(RecordBehavior.<Owner>typeKey("Account"), "emil"));
         assertMisuse("skip", tx -> tx.list(pets.query(Pet.BY_OWNER).skip(1)));
@@ -250,8 +249,8 @@ class TransactionsTest {
 
         String petId = transactions.run(tx -> {
             tx.put(Owner.KEY, "gus", new Owner("gus@"));
-            tx.update(Owner.KEY, "fay", old -> new Owner("spare@"));
-            tx.update(Owner.KEY, "gus", old -> new Owner("fay@"));
+            tx.update(Owner.KEY, "fay", _ -> new Owner("spare@"));
+            tx.update(Owner.KEY, "gus", _ -> new Owner("fay@"));
             tx.put(Owner.KEY, "fay", new Owner("gus@"));
             String id = "pet-" + ids.nextBlocking();
             tx.create(Pet.KEY, id, new Pet("fay", "Rex"));
@@ -366,16 +365,16 @@ class TransactionsTest {
         Transactions other = Transactions.of(cluster.nodes.startClient("other")).withTimeout(TIMEOUT);
         AtomicInteger calls = new AtomicInteger();
         StatusReply<Long> repeated =
-                joined(other.withIdempotencyKey("k1", "pay").<StatusReply<Long>>submit(tx -> {
+                joined(other.withIdempotencyKey("k1", "pay").<StatusReply<Long>>submit(_ -> {
                     throw new AssertionError(calls.incrementAndGet());
                 }));
 
         assertEquals(7, repeated.getValue());
         assertEquals(
-                new Owner("result"), other.withIdempotencyKey("k2", "add").<Object>run(tx -> calls.incrementAndGet()));
+                new Owner("result"), other.withIdempotencyKey("k2", "add").<Object>run(_ -> calls.incrementAndGet()));
         assertThrows(
                 ReplicationException.IdempotencyKeyReused.class,
-                () -> other.withIdempotencyKey("k2", "other").run(tx -> calls.incrementAndGet()));
+                () -> other.withIdempotencyKey("k2", "other").run(_ -> calls.incrementAndGet()));
         assertEquals(0, calls.get());
         assertEquals(8, balanceOf(max));
         assertEquals(
@@ -427,7 +426,7 @@ class TransactionsTest {
         ExecutorService threads = Executors.newFixedThreadPool(8);
 
         IntStream.range(0, 32)
-                .mapToObj(i -> transactions.runAsync(
+                .mapToObj(_ -> transactions.runAsync(
                         threads,
                         tx -> tx.update(
                                 Pet.KEY,

@@ -35,7 +35,7 @@ class UnavailableTypesTest {
                             "uitto upgrade"));
             assertFails(
                     ReplicationException.Rejected.class,
-                    () -> transactions.withIdempotencyKey("key", "none").run(tx -> 1),
+                    () -> transactions.withIdempotencyKey("key", "none").run(_ -> 1),
                     "uitto upgrade");
             assertFails(
                     ReplicationException.NotLeader.class,
@@ -50,7 +50,7 @@ class UnavailableTypesTest {
     @Test
     void listAndFindNeedRecords() {
         var key = EntityTypeKey.create(Account.Command.class, "Indexed");
-        View<Long, Done> view = View.of(key, "balance", 1, (id, balance) -> List.of(View.row(Key.of(balance))));
+        View<Long, Done> view = View.of(key, "balance", 1, (_, balance) -> List.of(View.row(Key.of(balance))));
         Unique<Long> unique = Unique.of(key, "balance", 1, balance -> Optional.of(Key.of(balance)));
         try (var cluster = new TransactionCluster("", "a")) {
             ClusterSharding sharding = ClusterSharding.get(cluster.nodes.system("a"));

@@ -33,7 +33,7 @@ record DirectoryStore(Path folder, long reserveBytes) implements ObjectStore {
                 if (name.compareTo(after) > 0) {
                     sizes.put(name, Files.size(file));
                 }
-            } catch (NoSuchFileException e) {
+            } catch (NoSuchFileException _) {
                 // It was deleted meanwhile.
             }
         }
@@ -43,7 +43,7 @@ record DirectoryStore(Path folder, long reserveBytes) implements ObjectStore {
     private List<Path> files() throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
             return files.toList();
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return List.of();
         }
     }
@@ -68,7 +68,7 @@ record DirectoryStore(Path folder, long reserveBytes) implements ObjectStore {
                 }
             }
             publish(temporary, folder.resolve(name));
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             // The existing object stays.
         } finally {
             Files.deleteIfExists(temporary);
@@ -82,7 +82,7 @@ record DirectoryStore(Path folder, long reserveBytes) implements ObjectStore {
     private static void publish(Path file, Path target) throws IOException {
         try {
             Files.createLink(target, file);
-        } catch (UnsupportedOperationException | FileSystemException e) {
+        } catch (UnsupportedOperationException | FileSystemException _) {
             Files.move(file, target);
         }
     }

@@ -26,6 +26,6 @@ public final class RepeatedAsk {
         Cancellable repeating = system.scheduler()
                 .scheduleWithFixedDelay(
                         interval, interval, () -> request.get().thenAccept(reply::complete), system.executionContext());
-        return reply.whenComplete((value, failure) -> repeating.cancel());
+        return reply.whenComplete((_, _) -> repeating.cancel());
     }
 }

@@ -89,7 +89,7 @@ public final class RestoreTime {
                     ? LocalDateTime.parse(date.group(1) + date.group(3), DATE_OUTPUT_WITHOUT_ZONE) + " "
                             + ZONE_OFFSETS.getOrDefault(date.group(2), date.group(2))
                     : spaced;
-        } catch (DateTimeException e) {
+        } catch (DateTimeException _) {
             throw invalid(text, "has an invalid date, weekday or time, or no zone");
         }
     }
@@ -128,12 +128,12 @@ public final class RestoreTime {
                 throw invalid(text, "is skipped or repeated when the clocks change, and needs an offset");
             }
             String region = REGIONS.get(absolute.group(3));
-            if (region != null && !ZoneId.of(region).getRules().isValidOffset(local, offsets.get(0))) {
+            if (region != null && !ZoneId.of(region).getRules().isValidOffset(local, offsets.getFirst())) {
                 throw invalid(
                         text, "is ambiguous: it names standard time, but " + region + " has daylight saving time then");
             }
-            return local.toInstant(offsets.get(0));
-        } catch (DateTimeException e) {
+            return local.toInstant(offsets.getFirst());
+        } catch (DateTimeException _) {
             throw invalid(text, "has an invalid date, time or zone offset, or an ambiguous zone name");
         }
     }

@@ -141,13 +141,13 @@ public final class Planner {
 
     private void assign(GroupId group, NodeId node) {
         if (votersOf(group).add(node)) {
-            loads.computeIfPresent(node, (id, load) -> load + 1);
+            loads.computeIfPresent(node, (_, load) -> load + 1);
         }
     }
 
     private void unassign(GroupId group, NodeId node) {
         if (votersOf(group).remove(node)) {
-            loads.computeIfPresent(node, (id, load) -> load - 1);
+            loads.computeIfPresent(node, (_, load) -> load - 1);
         }
     }
 

@@ -169,7 +169,7 @@ public final class AdminClient implements NodeRequests {
     @Override
     public CompletionStage<ReplicaStatus> status(GroupId group, String contact, boolean withDigest, Duration timeout) {
         CompletionStage<ReplicaStatus> plain = requestStatus(group, contact, false, timeout);
-        return withDigest ? plain.thenCompose(isUp -> requestStatus(group, contact, true, timeout)) : plain;
+        return withDigest ? plain.thenCompose(_ -> requestStatus(group, contact, true, timeout)) : plain;
     }
 
     private CompletionStage<ReplicaStatus> requestStatus(
@@ -185,7 +185,7 @@ public final class AdminClient implements NodeRequests {
                         withDigest,
                         timeout)
                 .thenCompose(status -> OlderPeers.shouldRequestFields(status)
-                        ? taggedStatus(group, contact, withDigest, timeout).exceptionally(failure -> status)
+                        ? taggedStatus(group, contact, withDigest, timeout).exceptionally(_ -> status)
                         : CompletableFuture.completedFuture(status));
     }
 
@@ -271,7 +271,7 @@ public final class AdminClient implements NodeRequests {
                 .thenCompose(found -> {
                     collected.addAll(found.groups());
                     return found.more()
-                            ? groups(directory, Optional.of(collected.get(collected.size() - 1)), collected, timeout)
+                            ? groups(directory, Optional.of(collected.getLast()), collected, timeout)
                             : CompletableFuture.completedFuture(new Groups(collected, false, found.version()));
                 });
     }

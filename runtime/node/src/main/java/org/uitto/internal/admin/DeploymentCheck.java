@@ -106,7 +106,7 @@ public final class DeploymentCheck {
                                     }
                                 }))
                         .toList())
-                .handle((done, failure) -> hasOtherRelease.complete(false))
+                .handle((_, _) -> hasOtherRelease.complete(false))
                 .thenRun(() -> hasMajority.complete(false));
         return hasOtherRelease.thenCombine(hasMajority, Boolean::logicalAnd);
     }

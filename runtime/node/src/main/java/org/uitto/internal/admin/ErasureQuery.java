@@ -88,7 +88,7 @@ public record ErasureQuery(
             NodeId node, Optional<String> contact, long erasureIndex) {
         CompletionStage<Optional<String>> reason = contact.map(address -> ask(address)
                         .thenApply(progress -> reasonIn(progress, erasureIndex))
-                        .exceptionally(failure -> Optional.of("no reply from " + address)))
+                        .exceptionally(_ -> Optional.of("no reply from " + address)))
                 .orElseGet(() -> CompletableFuture.completedFuture(Optional.of("its address is unknown")));
         return reason.thenApply(found -> found.map(text -> new Outstanding(group.value(), node.value(), text)))
                 .toCompletableFuture();

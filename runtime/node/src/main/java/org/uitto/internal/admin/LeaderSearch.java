@@ -70,7 +70,7 @@ public record LeaderSearch(AdminClient adminClient, Function<GroupId, KnownAddre
         List<CompletableFuture<Optional<Leader>>> requests = asked.stream()
                 .map(contact -> adminClient
                         .status(group, contact, false, timeout)
-                        .handle((status, failure) ->
+                        .handle((status, _) ->
                                 Optional.ofNullable(status).map(reply -> new Leader(contact, reply.group())))
                         .toCompletableFuture())
                 .toList();

@@ -45,7 +45,7 @@ public record LeadershipTransferOperation(
                     return isStillLeader
                             ? adminClient
                                     .status(group, leader.contact(), false, timeout)
-                                    .handle((status, failure) ->
+                                    .handle((status, _) ->
                                             status == null ? outcome : outcome.because(reason(outcome, status.group())))
                             : CompletableFuture.completedFuture(outcome);
                 });

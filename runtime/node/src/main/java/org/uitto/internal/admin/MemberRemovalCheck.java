@@ -46,7 +46,7 @@ final class MemberRemovalCheck {
     private void ask(String contact) {
         if (asked.add(contact)) {
             inFlight.incrementAndGet();
-            adminClient.status(own.group(), contact, false, timeout).whenComplete((status, failure) -> {
+            adminClient.status(own.group(), contact, false, timeout).whenComplete((status, _) -> {
                 if (status != null) {
                     onStatus(status.group());
                 }

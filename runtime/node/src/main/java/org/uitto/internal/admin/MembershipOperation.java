@@ -222,7 +222,7 @@ public final class MembershipOperation {
                 ? search.find(group, requestTimeout())
                 : adminClient
                         .status(group, last.get(), false, requestTimeout())
-                        .handle((status, failure) -> Optional.ofNullable(status)
+                        .handle((status, _) -> Optional.ofNullable(status)
                                 .map(reply -> new Leader(last.get(), reply.group()))
                                 .filter(candidate -> candidate.status().role() == GroupStatus.Role.LEADER))
                         .thenCompose(candidate -> candidate.isPresent()

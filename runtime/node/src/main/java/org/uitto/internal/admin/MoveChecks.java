@@ -39,7 +39,7 @@ public final class MoveChecks {
     }
 
     private CompletionStage<ReplicaStatus> statusOf(String group, NodeId node, Configuration members) {
-        return groups.status(group, members.contactOf(node).orElse("")).handle((status, failure) -> {
+        return groups.status(group, members.contactOf(node).orElse("")).handle((status, _) -> {
             if (status == null || !status.group().node().equals(node)) {
                 throw new IllegalStateException(
                         "member " + node + " of " + group + " does not reply. Start or replace it");
@@ -99,7 +99,7 @@ public final class MoveChecks {
         for (Map.Entry<String, String> voter : voters.entrySet()) {
             change = change.adding(new NodeId(voter.getKey()), Member.at(voter.getValue()));
         }
-        return groups.changeMembers(group, change).thenAccept(outcome -> {});
+        return groups.changeMembers(group, change).thenAccept(_ -> {});
     }
 
     /** Checks that all members of a shared log are ready to run a part. */

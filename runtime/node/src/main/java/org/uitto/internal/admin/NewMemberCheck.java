@@ -44,7 +44,7 @@ record NewMemberCheck(AdminClient adminClient, GroupId group, String leader, Dur
                                 .thenCombine(otherCluster(node, contact, current), (one, other) -> one.or(() -> other))
                                 .toCompletableFuture())));
         return CompletableFuture.allOf(problems.values().toArray(CompletableFuture[]::new))
-                .thenApply(done -> problems.values().stream()
+                .thenApply(_ -> problems.values().stream()
                         .flatMap(problem -> problem.join().stream())
                         .findFirst());
     }
@@ -74,7 +74,7 @@ record NewMemberCheck(AdminClient adminClient, GroupId group, String leader, Dur
                                 .map(name -> "The node at " + contact + " has uitto.cluster = \"" + name
                                         + "\", but this cluster is \"" + ours.orElseThrow()
                                         + "\". Check the address, or correct the setting on node " + node + "."))
-                .exceptionally(noReply -> Optional.empty());
+                .exceptionally(_ -> Optional.empty());
     }
 
     /** Returns the id of the node at {@code contact}, as reported by this group or any other. */
@@ -84,12 +84,12 @@ record NewMemberCheck(AdminClient adminClient, GroupId group, String leader, Dur
                 .groups(contact, timeout)
                 .thenCompose(groups -> groups.isEmpty()
                         ? CompletableFuture.<ReplicaStatus>failedFuture(new IllegalStateException("no groups"))
-                        : adminClient.status(groups.get(0), contact, false, timeout)));
+                        : adminClient.status(groups.getFirst(), contact, false, timeout)));
         return here.thenCompose(found -> found.isPresent() ? here : elsewhere);
     }
 
     private static CompletableFuture<Optional<NodeId>> node(CompletionStage<ReplicaStatus> status) {
-        return status.handle((reply, failure) ->
+        return status.handle((reply, _) ->
                         Optional.ofNullable(reply).map(known -> known.group().node()))
                 .toCompletableFuture();
     }

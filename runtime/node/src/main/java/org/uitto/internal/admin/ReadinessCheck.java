@@ -209,7 +209,7 @@ public record ReadinessCheck(
         }
         return adminClient
                 .status(own.group(), contact.get(), false, timeout)
-                .handle((known, failure) -> known == null
+                .handle((known, _) -> known == null
                         ? notReady(own, "its leader " + leader + " does not reply.")
                         : seenBy(known.group(), replica));
     }
@@ -228,7 +228,7 @@ public record ReadinessCheck(
                 .flatMap(node -> contactOf(own, node).stream())
                 .map(contact -> adminClient
                         .status(own.group(), contact, false, timeout)
-                        .handle((peer, failure) -> peer == null ? List.<ViewStatus>of() : peer.views()))
+                        .handle((peer, _) -> peer == null ? List.<ViewStatus>of() : peer.views()))
                 .toList();
         return StageResults.all(ofPeers)
                 .thenApply(peers -> missing.stream()
@@ -261,7 +261,7 @@ public record ReadinessCheck(
     private CompletionStage<Optional<ReplicaReadiness>> ofRelease(ReplicaStatus replica) {
         GroupStatus own = replica.group();
         List<String> peers = own.configuration().peersOf(own.node()).stream()
-                .filter(node -> ReleaseReadiness.isInDoubt(replica))
+                .filter(_ -> ReleaseReadiness.isInDoubt(replica))
                 .flatMap(node -> contactOf(own, node).stream())
                 .toList();
         return StageResults.successful(peers, contact -> adminClient.status(own.group(), contact, false, timeout))
@@ -287,7 +287,7 @@ public record ReadinessCheck(
                         deployment
                                 .isPartlyDeployed(own, timeout)
                                 .thenApply(partly -> partly && result.complete(partlyDeployed)),
-                        (removed, partly) -> result.complete(notReady(own, "it is " + role + " and knows no leader.")));
+                        (_, _) -> result.complete(notReady(own, "it is " + role + " and knows no leader.")));
         return result;
     }
 

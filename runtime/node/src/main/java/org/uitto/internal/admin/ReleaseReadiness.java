@@ -38,7 +38,7 @@ final class ReleaseReadiness {
                 .findFirst()
                 .map(peer -> describe(own, peer))
                 .or(() -> Optional.of("it is still checking whether its release can read the stored data.")
-                        .filter(reason -> own.release().isChecking()));
+                        .filter(_ -> own.release().isChecking()));
     }
 
     /** Returns whether a replica has halted on data that its release cannot use, or only replicates it. */

@@ -45,7 +45,7 @@ public record RemoteSplitGroups(
                 .thenCompose(found -> found.flatMap(
                                 leader -> leader.configuration().contactOf(leader.node()))
                         .map(address -> status(group, address)
-                                .handle((status, failure) -> found.filter(leader ->
+                                .handle((status, _) -> found.filter(leader ->
                                         status != null && status.group().node().equals(leader.node()))))
                         .orElse(CompletableFuture.completedFuture(found)));
     }
@@ -59,7 +59,7 @@ public record RemoteSplitGroups(
     CompletableFuture<Optional<Groups>> directory(String address) {
         return adminClient
                 .directory(address, TIMEOUT)
-                .handle((groups, failure) -> Optional.ofNullable(groups))
+                .handle((groups, _) -> Optional.ofNullable(groups))
                 .toCompletableFuture();
     }
 

@@ -137,14 +137,14 @@ public final class SplitChecks {
                     first.ifPresent(SplitChecks::requireThirdVersion);
                     status.ifPresent(SplitChecks::requireThirdVersion);
                     first.ifPresent(SplitChecks::votersThatAreUp);
-                    return first.flatMap(found -> status)
+                    return first.flatMap(_ -> status)
                             .filter(leader -> !leader.configuration().isJoint()
                                     && leader.configuration().target().isEmpty())
                             .map(SplitChecks::votersThatAreUp);
                 })
                 .thenCompose(voters -> voters.isEmpty()
                         ? completedFuture(voters)
-                        : requireCompleteStates(parent).thenApply(done -> voters));
+                        : requireCompleteStates(parent).thenApply(_ -> voters));
     }
 
     /**
@@ -211,7 +211,7 @@ public final class SplitChecks {
 
     /** Like {@link #isReadyForCut}, for the new group of a move, which has a state from its start and may take snapshots. */
     public CompletionStage<Boolean> isReadyForCopy(String parent, String group) {
-        return isReady(parent, group, child -> true);
+        return isReady(parent, group, _ -> true);
     }
 
     private CompletionStage<Boolean> isReady(String parent, String group, Predicate<GroupStatus> isNew) {
@@ -226,7 +226,7 @@ public final class SplitChecks {
                                 : completedFuture(false))
                 .thenCompose(isReady -> isReady)
                 .thenCompose(isReady ->
-                        isReady ? requireCompleteStates(parent).thenApply(done -> true) : completedFuture(false));
+                        isReady ? requireCompleteStates(parent).thenApply(_ -> true) : completedFuture(false));
     }
 
     private static boolean canInherit(GroupStatus parent, GroupStatus child) {
@@ -247,7 +247,7 @@ public final class SplitChecks {
                 : missingLearners(from, to);
         return change.equals(MembershipChange.NONE)
                 ? completedFuture(true)
-                : groups.changeMembers(child.group().value(), change).thenApply(outcome -> false);
+                : groups.changeMembers(child.group().value(), change).thenApply(_ -> false);
     }
 
     /** Returns whether the new group has at least its parent's protocol version, and requests that if not. */
@@ -285,7 +285,7 @@ public final class SplitChecks {
         return requireLeader(group)
                 .thenCompose(leader -> LeaderSearch.contactsIn(leader).stream()
                         .map(address -> groups.status(group, address)
-                                .handle((status, failure) -> status != null && status.snapshotUnderWay()))
+                                .handle((status, _) -> status != null && status.snapshotUnderWay()))
                         .reduce(completedFuture(false), (one, other) -> one.thenCombine(other, Boolean::logicalOr)));
     }
 
@@ -312,7 +312,7 @@ public final class SplitChecks {
                     .filter(peer -> counts.test(leader.configuration(), peer.node()) && peer.matchIndex() < index)
                     .map(PeerStatus::node);
             return Stream.concat(
-                            Stream.of(leader.node()).filter(own -> leader.log().durableIndex() < index), followers)
+                            Stream.of(leader.node()).filter(_ -> leader.log().durableIndex() < index), followers)
                     .map(NodeId::value)
                     .toList();
         });
@@ -340,7 +340,7 @@ public final class SplitChecks {
         return requireLeader(group)
                 .thenCompose(before -> unconfirmed(before).thenCompose(nodes -> {
                     if (!isCompacted(before)) {
-                        return connect(parent, before).thenApply(done -> nodes);
+                        return connect(parent, before).thenApply(_ -> nodes);
                     }
                     return requireLeader(group).thenApply(after -> {
                         if (after.term() != before.term()
@@ -371,7 +371,7 @@ public final class SplitChecks {
                     ? completedFuture(leader)
                     : groups.status(group, address).thenApply(ReplicaStatus::group);
             all = all.thenCombine(
-                    status.handle((own, failure) -> own == null
+                    status.handle((own, _) -> own == null
                             ? isLearner(leader.configuration(), member.getKey())
                             : own.node().equals(member.getKey()) && isDurablyCompacted(own)),
                     (nodes, isCompacted) -> {
@@ -417,7 +417,7 @@ public final class SplitChecks {
                                 .contactOf(status.node())
                                 .map(address -> MembershipChange.NONE.addingLearner(status.node(), Member.at(address))))
                         .map(change -> groups.changeMembers(leader.group().value(), change)
-                                .thenApply(done -> true))
+                                .thenApply(_ -> true))
                         .orElse(completedFuture(false)));
     }
 }

@@ -140,7 +140,7 @@ public final class ViewLossCheck implements RoleObserver {
                     .map(ReplicaAddress::withoutStart)
                     .filter(contact -> Contact.parse(contact).isPresent())
                     .map(contact -> admin.status(group, contact, false, REPLY_TIMEOUT)
-                            .handle((status, failure) -> Optional.ofNullable(status)))
+                            .handle((status, _) -> Optional.ofNullable(status)))
                     .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
         }
     }

@@ -107,7 +107,7 @@ public record Census(SortedMap<String, NodeCensus> nodes) {
                 .flatMap(node -> node.statuses().stream())
                 .forEach(status -> status.parts().stream()
                         .filter(PartStatus::isInLog)
-                        .forEach(part -> found.computeIfAbsent(status.group().group(), log -> new TreeSet<>())
+                        .forEach(part -> found.computeIfAbsent(status.group().group(), _ -> new TreeSet<>())
                                 .add(part.group())));
         SortedMap<GroupId, List<String>> byLog = new TreeMap<>();
         found.forEach((log, parts) -> byLog.put(log, List.copyOf(parts)));

@@ -34,7 +34,7 @@ public record CensusTaker(ActorSystem<?> system, NodeRequests requests) {
 
     /** Asks the nodes at {@code addresses}. */
     public CompletionStage<Census> take(Collection<String> addresses, CensusScope scope, Duration timeout) {
-        return take(addresses, census -> List.of(), scope, timeout);
+        return take(addresses, _ -> List.of(), scope, timeout);
     }
 
     /** Asks the nodes at {@code addresses}, and the {@code further} ones, such as {@link Census#memberAddresses}. */
@@ -58,7 +58,7 @@ public record CensusTaker(ActorSystem<?> system, NodeRequests requests) {
                 .thenCompose(directory -> directory.version().orElse(0) >= ProtocolVersion.SIXTH
                                 || directory.groups().isEmpty()
                         ? completedFuture(directory.version().orElse(0))
-                        : requests.status(directory.groups().get(0), address, false, timeout)
+                        : requests.status(directory.groups().getFirst(), address, false, timeout)
                                 .thenApply(status -> status.group().version()))
                 .thenCompose(supported -> clusterName(address, supported, timeout));
     }
@@ -97,7 +97,8 @@ public record CensusTaker(ActorSystem<?> system, NodeRequests requests) {
             String address, Groups directory, CensusScope scope, Duration timeout) {
         List<GroupId> started = directory.groups();
         List<GroupId> asked = started.stream()
-                .filter(group -> scope.covers(group) || (directory.version().isEmpty() && group.equals(started.get(0))))
+                .filter(group ->
+                        scope.covers(group) || (directory.version().isEmpty() && group.equals(started.getFirst())))
                 .toList();
         return StageResults.successful(asked, group -> requests.status(group, address, false, timeout))
                 .thenApply(statuses -> {
@@ -144,7 +145,7 @@ public record CensusTaker(ActorSystem<?> system, NodeRequests requests) {
             result = result.thenCompose(known -> requests.storedGroups(node.address(), page, false, timeout)
                     .thenApply(stored -> with(with(known, stored.groups(), GroupCopy.STORED), page, GroupCopy.ABSENT)));
         }
-        return result.exceptionally(failure -> node.withOthers(GroupCopy.unknown(Uncertainty.JOURNAL_UNRESPONSIVE)));
+        return result.exceptionally(_ -> node.withOthers(GroupCopy.unknown(Uncertainty.JOURNAL_UNRESPONSIVE)));
     }
 
     /** The journal's list omits started groups. These are listed again afterwards, or a group that has started meanwhile would count as absent. */

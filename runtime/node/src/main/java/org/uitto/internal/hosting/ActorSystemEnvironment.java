@@ -218,7 +218,7 @@ public final class ActorSystemEnvironment implements NodeEnvironment {
     public SnapshotFolders snapshotFolders(GroupId group) {
         return folders.computeIfAbsent(
                 group,
-                added -> new SnapshotFolders(
+                _ -> new SnapshotFolders(
                         disk, settings.node().orElseThrow(), group, Platform.of(system())::randomLong));
     }
 }

@@ -39,15 +39,15 @@ final class BackupMemoryStore extends LogJournalActor {
     public Receive createReceiveRecover() {
         return receiveBuilder()
                 .match(String.class, text -> stored = text)
-                .match(RecoveryCompleted.class, completed -> loaded.set(Optional.of(stored)))
+                .match(RecoveryCompleted.class, _ -> loaded.set(Optional.of(stored)))
                 .build();
     }
 
     @Override
     public Receive createReceive() {
         return receiveBuilder()
-                .match(String.class, text -> persist(text, done -> deleteMessages(lastSequenceNr() - 1)))
-                .matchAny(deletionResult -> {})
+                .match(String.class, text -> persist(text, _ -> deleteMessages(lastSequenceNr() - 1)))
+                .matchAny(_ -> {})
                 .build();
     }
 }

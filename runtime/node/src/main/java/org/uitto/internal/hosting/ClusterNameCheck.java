@@ -101,7 +101,7 @@ public final class ClusterNameCheck {
             String address, Supplier<CompletionStage<Optional<String>>> request, Runnable action) {
         var unused = requests.compute(
                         address,
-                        (key, last) ->
+                        (_, last) ->
                                 last == null || last.isDone() ? request.get().toCompletableFuture() : last)
                 .thenAccept(name -> {
                     if (onName(address, name.orElse(own))) {

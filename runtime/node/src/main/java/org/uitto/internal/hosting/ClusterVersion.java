@@ -112,7 +112,7 @@ final class ClusterVersion {
 
     private IntConsumer store() {
         if (store == null) {
-            store = version -> {}; // A store that cannot be opened reports at once.
+            store = _ -> {}; // A store that cannot be opened reports at once.
             store = openStore.apply(this);
         }
         return store;

@@ -44,7 +44,7 @@ final class ClusterVersionStore extends LogJournalActor {
     public Receive createReceiveRecover() {
         return receiveBuilder()
                 .match(Integer.class, version -> written = version)
-                .match(RecoveryCompleted.class, completed -> report())
+                .match(RecoveryCompleted.class, _ -> report())
                 .build();
     }
 
@@ -57,7 +57,7 @@ final class ClusterVersionStore extends LogJournalActor {
         if (written == NO_RECORD) {
             StoredGroups.list(Adapter.toTyped(getContext().getSystem()), node)
                     .thenAccept(owner::onNoRecord)
-                    .exceptionally(failure -> {
+                    .exceptionally(_ -> {
                         owner.onJournalFailure();
                         return null;
                     });
@@ -74,7 +74,7 @@ final class ClusterVersionStore extends LogJournalActor {
     private void write(Integer version) {
         if (version > written) {
             written = version;
-            persist(version, done -> {});
+            persist(version, _ -> {});
         }
     }
 }

@@ -97,7 +97,7 @@ final class CriticalActorWatcher implements ActorWatcher {
                     terminated.watch().onTerminated().run();
                     return Behaviors.same();
                 })
-                .onSignal(PostStop.class, stopped -> {
+                .onSignal(PostStop.class, _ -> {
                     onUnexpectedTermination(context.getSelf());
                     return Behaviors.same();
                 })
@@ -137,7 +137,7 @@ final class CriticalActorWatcher implements ActorWatcher {
                             "{} This node cannot run without it and is shutting down. Restart it; its data is intact.",
                             message);
             CompletionStageConverter.of(system, CoordinatedShutdown.get(system).runAll(new ActorTerminated(message)))
-                    .whenComplete((done, failure) -> stopRemoting());
+                    .whenComplete((_, _) -> stopRemoting());
         }
     }
 

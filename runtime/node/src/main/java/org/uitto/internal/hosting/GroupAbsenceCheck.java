@@ -29,7 +29,7 @@ final class GroupAbsenceCheck {
     private final LongSupplier clock;
     private final Supplier<List<Contact>> contacts;
     private final Predicate<String> cannotHaveGroup;
-    private volatile Predicate<NodeCensus> mayHavePart = node -> false;
+    private volatile Predicate<NodeCensus> mayHavePart = _ -> false;
     private final Map<Contact, Node> nodes = new ConcurrentHashMap<>();
 
     /**

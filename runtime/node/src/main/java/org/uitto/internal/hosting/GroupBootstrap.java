@@ -49,7 +49,7 @@ final class GroupBootstrap {
                 .or(() -> environment
                         .registry()
                         .initialMembers()
-                        .filter(any -> actor.members().isEmpty()));
+                        .filter(_ -> actor.members().isEmpty()));
         if (addresses.isPresent()) {
             return configuration(addresses.get());
         }

@@ -176,7 +176,7 @@ final class HostedGroups {
                                 replyTo -> new RequestTransfer(Optional.empty(), replyTo),
                                 deadline.remaining(),
                                 system.scheduler()))
-                .handle((outcome, failure) -> outcome != null
+                .handle((outcome, _) -> outcome != null
                         && outcome.result() == TransferOutcome.Result.ABANDONED
                         && !deadline.isExpired())
                 .thenCompose(again -> again

@@ -61,7 +61,7 @@ final class JournalProbe extends LogJournalActor {
     @Override
     public Receive createReceiveRecover() {
         return receiveBuilder()
-                .match(RecoveryCompleted.class, completed -> report())
+                .match(RecoveryCompleted.class, _ -> report())
                 .matchAny(this::onEvent)
                 .build();
     }

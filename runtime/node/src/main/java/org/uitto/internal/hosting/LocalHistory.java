@@ -41,7 +41,7 @@ final class LocalHistory implements RoleObserver, IntSupplier {
 
     /** Returns the identity of the group; empty unless the replica runs and is a member. */
     Optional<GroupIdentity> identity() {
-        return identity.filter(any -> getAsInt() != Lineage.NO_ID);
+        return identity.filter(_ -> getAsInt() != Lineage.NO_ID);
     }
 
     @Override

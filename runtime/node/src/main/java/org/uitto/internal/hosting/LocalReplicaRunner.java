@@ -83,20 +83,20 @@ public final class LocalReplicaRunner {
         this.proxies = proxies;
         this.names = names;
         this.placement = placement;
-        node.ifPresent(self -> proxies.aliases().subscribe((part, log) -> {
+        node.ifPresent(_ -> proxies.aliases().subscribe((part, log) -> {
             hosted.alias(part, log);
             placement.onChange(part);
         }));
-        node.ifPresent(self -> environment.spawnService(proxies.lookup().behavior(), TypePlaces.ACTOR));
-        node.ifPresent(self -> proxies.aliases().subscribeToRemovals(part -> {
+        node.ifPresent(_ -> environment.spawnService(proxies.lookup().behavior(), TypePlaces.ACTOR));
+        node.ifPresent(_ -> proxies.aliases().subscribeToRemovals(part -> {
             hosted.removeAlias(part);
             placement.onChange(part);
         }));
 
-        node.ifPresent(self -> environment.spawnService(names.behavior(), GetClusterName.ACTOR));
-        this.factory = node.map(self -> new ReplicaFactory(
+        node.ifPresent(_ -> environment.spawnService(names.behavior(), GetClusterName.ACTOR));
+        this.factory = node.map(_ -> new ReplicaFactory(
                 environment, admin, names, hosted, supervisor, events, proxies, placement, listener));
-        this.services = node.map(self -> new NodeServices(environment, hosted, events, this::whileStopped));
+        this.services = node.map(_ -> new NodeServices(environment, hosted, events, this::whileStopped));
         this.retirement = factory.map(
                 replicas -> new RetirementAgent(environment, proxies.aliases(), placement, replicas::prepareData));
         retirement.ifPresent(agent -> environment.spawnService(agent.behavior(), RetirementMessage.ACTOR));
@@ -218,14 +218,14 @@ public final class LocalReplicaRunner {
                 .orElseThrow(() -> new IllegalStateException("This node runs no replica of " + group));
         return stop(group)
                 .thenRunAsync(change, system.dispatchers().lookup(DispatcherSelector.blocking()))
-                .whenComplete((done, failure) -> start(actor));
+                .whenComplete((_, _) -> start(actor));
     }
 
     /**
      * Transfers leadership of all groups that this node leads. Completes when every transfer has succeeded or failed.
      */
     public CompletionStage<Done> transferAllLeaderships() {
-        return hosted.transferAllLeaderships().thenApply(ignored -> Done.getInstance());
+        return hosted.transferAllLeaderships().thenApply(_ -> Done.getInstance());
     }
 
     /** Leaves {@code group} out of {@link #listed} until {@code isInUse} completes. */

@@ -58,7 +58,7 @@ final class LogBudget {
             if (bytes >= 16 * UNIT_BYTES) {
                 return bytes;
             }
-        } catch (ConfigException | IllegalArgumentException e) {
+        } catch (ConfigException | IllegalArgumentException _) {
             // Reported below.
         }
         throw SettingException.at(config, SETTING, "\"" + text + "\" is neither auto nor a size of at least 64 KiB.");

@@ -49,7 +49,7 @@ final class PersistentDataDeleter extends LogJournalActor {
     @Override
     public Receive createReceiveRecover() {
         return receiveBuilder()
-                .match(RecoveryCompleted.class, completed -> deleteSnapshots(SnapshotSelectionCriteria.latest()))
+                .match(RecoveryCompleted.class, _ -> deleteSnapshots(SnapshotSelectionCriteria.latest()))
                 .build();
     }
 
@@ -58,10 +58,10 @@ final class PersistentDataDeleter extends LogJournalActor {
         return receiveBuilder()
                 .match(
                         DeleteSnapshotsSuccess.class,
-                        deleted -> lastSequenceNr() > keptCount,
-                        deleted -> deleteMessages(lastSequenceNr() - keptCount))
-                .match(DeleteSnapshotsSuccess.class, deleted -> stop(null))
-                .match(DeleteMessagesSuccess.class, deleted -> stop(null))
+                        _ -> lastSequenceNr() > keptCount,
+                        _ -> deleteMessages(lastSequenceNr() - keptCount))
+                .match(DeleteSnapshotsSuccess.class, _ -> stop(null))
+                .match(DeleteMessagesSuccess.class, _ -> stop(null))
                 .match(DeleteSnapshotsFailure.class, failure -> stop(failure.cause()))
                 .match(DeleteMessagesFailure.class, failure -> stop(failure.cause()))
                 .build();

@@ -102,7 +102,7 @@ public final class Proxies {
     /** Returns the known candidate addresses of the replicas of {@code group}. */
     public KnownAddresses contactsOf(GroupId group) {
         return contacts.computeIfAbsent(
-                group, added -> new KnownAddresses(settings.contacts(), environment.registry()::contacts));
+                group, _ -> new KnownAddresses(settings.contacts(), environment.registry()::contacts));
     }
 
     /** See {@link Lookout#misaddressing}. */

@@ -98,7 +98,7 @@ final class ReplicaDeletion {
         } else if (((LogNotice.Persisted) notice).last().equals(Tombstone.DELETING)) {
             context.pipeToSelf(
                     deleteData(),
-                    (done, failure) -> new RunTask(failure == null ? this::markDeleted : () -> onFailure(failure)));
+                    (_, failure) -> new RunTask(failure == null ? this::markDeleted : () -> onFailure(failure)));
         } else {
             environment
                     .placementLog()
@@ -132,7 +132,7 @@ final class ReplicaDeletion {
         return CompletableFuture.allOf(
                         delete(logId, 1), // The last event is the tombstone.
                         deleteAllButLog(environment, order.group(), id -> delete(id, 0)))
-                .thenCompose(done -> scrubJournal(environment));
+                .thenCompose(_ -> scrubJournal(environment));
     }
 
     /** Deletes this node's snapshots and retained events of {@code group}, passing each persistence id to {@code delete}. */

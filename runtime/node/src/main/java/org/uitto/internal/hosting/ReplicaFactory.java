@@ -153,10 +153,10 @@ final class ReplicaFactory {
     private IntConsumer openVersionStore(ClusterVersion owner) {
         try {
             prepareData();
-        } catch (SettingException e) {
+        } catch (SettingException _) {
             // Without a journal there is no data. The start of a replica reports the setting.
             owner.onNoRecord(Optional.empty());
-            return version -> {};
+            return _ -> {};
         }
 
         return ClusterVersionStore.start(
@@ -308,7 +308,7 @@ final class ReplicaFactory {
             boolean inheritsState = StateMachineDefinition.of(behavior).inheritsState();
             Optional<EventHistoryLossCheck> history = events.historyCheck(group);
             Optional<ViewLossCheck> views = Optional.of(new ViewLossCheck(system, search.adminClient(), group))
-                    .filter(check -> StateMachineDefinition.of(behavior).hasViews());
+                    .filter(_ -> StateMachineDefinition.of(behavior).hasViews());
             GroupAbsenceCheck absence = bootstraps.absenceCheck(group, bootstrap, inheritsState || isFromMove());
             NonMemberCheck nonMember = new NonMemberCheck(search, group, self);
             RaftSetup setup = new RaftSetup(

@@ -190,7 +190,7 @@ final class ReplicaSupervisor {
         public void onDurable(Persisted persisted) {
             if (!hasWritten) {
                 hasWritten = true;
-                backoffs.computeIfPresent(group, (same, last) -> last.isOfState() ? last : null);
+                backoffs.computeIfPresent(group, (_, last) -> last.isOfState() ? last : null);
             }
         }
 

@@ -41,7 +41,7 @@ record RetiredData(NodeEnvironment environment, NodeId self) {
                                     found.add(group);
                                 }
                             }))
-                    .thenApply(done -> found);
+                    .thenApply(_ -> found);
         });
     }
 
@@ -60,19 +60,19 @@ record RetiredData(NodeEnvironment environment, NodeId self) {
         return find(name)
                 .thenCompose(
                         groups -> inTurn(groups.stream().sorted(order).toList(), group -> inGenerations(group, 1, step))
-                                .thenApply(done -> groups));
+                                .thenApply(_ -> groups));
     }
 
     /** Deletes the data except for the markers, and returns the groups that had some. */
     CompletionStage<List<GroupId>> delete(GroupId name) {
         return find(name)
                 .thenCompose(groups -> delete(StoredGroups.layoutId(name.value(), self.value()))
-                        .thenCompose(done -> SharedLog.mayBeLog(name)
+                        .thenCompose(_ -> SharedLog.mayBeLog(name)
                                 ? this.<Void>run(unlisted -> SharedLogRecords.setListed(self, name, false, unlisted))
                                 : completedFuture(null))
-                        .thenCompose(done -> inTurn(groups, this::deleteGroup))
-                        .thenCompose(done -> ReplicaDeletion.scrubJournal(environment))
-                        .thenApply(done -> {
+                        .thenCompose(_ -> inTurn(groups, this::deleteGroup))
+                        .thenCompose(_ -> ReplicaDeletion.scrubJournal(environment))
+                        .thenApply(_ -> {
                             if (!groups.isEmpty()) {
                                 environment
                                         .placementLog()
@@ -128,8 +128,8 @@ record RetiredData(NodeEnvironment environment, NodeId self) {
 
     private CompletionStage<Void> deleteGroup(GroupId group) {
         return ReplicaDeletion.deleteAllButLog(environment, group, this::delete)
-                .thenCompose(done -> environment.snapshotFolders(group).deleteRoot())
-                .thenCompose(done ->
+                .thenCompose(_ -> environment.snapshotFolders(group).deleteRoot())
+                .thenCompose(_ ->
                         inGenerations(group, 1, id -> run(deleted -> PersistentDataDeleter.props(id, 1, deleted))));
     }
 
@@ -140,7 +140,7 @@ record RetiredData(NodeEnvironment environment, NodeId self) {
                 .thenCompose(contents -> contents == Contents.NEVER_WRITTEN
                         ? completedFuture(null)
                         : inGenerations(group, generation + 1, step)
-                                .thenCompose(done -> step.apply(LogStore.persistenceId(group, self, generation))));
+                                .thenCompose(_ -> step.apply(LogStore.persistenceId(group, self, generation))));
     }
 
     private CompletionStage<Contents> probe(GroupId group, int generation) {
@@ -160,7 +160,7 @@ record RetiredData(NodeEnvironment environment, NodeId self) {
     private static CompletionStage<Void> inTurn(List<GroupId> groups, Function<GroupId, CompletionStage<Void>> step) {
         CompletionStage<Void> all = completedFuture(null);
         for (GroupId group : groups) {
-            all = all.thenCompose(done -> step.apply(group));
+            all = all.thenCompose(_ -> step.apply(group));
         }
         return all;
     }

@@ -101,7 +101,7 @@ final class RetirementAgent {
         if (placement.runsLog(name) && request.step() == Step.LIST) {
             return data.find(name);
         } else if (placement.runsLog(name)) { // A node runs its logs whatever its release is.
-            return placement.giveUpLog(name).thenCompose(stopped -> {
+            return placement.giveUpLog(name).thenCompose(_ -> {
                 onStopped(name);
                 return executeUnlessStarted(name, request.step());
             });
@@ -130,8 +130,8 @@ final class RetirementAgent {
         }
         CompletableFuture<List<GroupId>> result = deletions
                 .getOrDefault(name, CompletableFuture.completedFuture(List.of()))
-                .exceptionally(earlierFailure -> List.of())
-                .thenCompose(earlier -> step == Step.MARK
+                .exceptionally(_ -> List.of())
+                .thenCompose(_ -> step == Step.MARK
                         ? data.mark(name)
                         : step == Step.DELETE ? data.delete(name) : data.unmark(name));
         deletions.put(name, result);

@@ -35,7 +35,7 @@ final class RetirementMarkerWriter extends LogJournalActor {
         return receiveBuilder()
                 .match(
                         RecoveryCompleted.class,
-                        completed -> persist(RETIREMENT_MARKER, marker -> {
+                        _ -> persist(RETIREMENT_MARKER, _ -> {
                             getContext().stop(getSelf());
                             done.complete(null);
                         }))

@@ -135,13 +135,13 @@ public final class StartupRestore {
                             config.getBoolean(BackupSettings.RESTORE_PARTIAL)));
             List<BackupSummary> summaries = download.chain().summaries();
             summaries
-                    .get(summaries.size() - 1)
+                    .getLast()
                     .unlisted()
                     .forEach(reason -> system.log()
                             .warn(
                                     "The restore point may lack groups that it does not name. When it was made: {}.",
                                     reason));
-            List<String> missing = summaries.get(summaries.size() - 1).missing();
+            List<String> missing = summaries.getLast().missing();
             system.log()
                     .warn(
                             "Restored {} groups from the restore point of {} in {}.{}",

@@ -60,7 +60,7 @@ record StoredGroupDirectory(NodeEnvironment environment, NodeId self, HostedGrou
                 .thenCompose(listed -> StageResults.all(groups.stream()
                         .filter(group -> listed.map(all -> all.contains(group)).orElse(true))
                         .map(group -> probe(group, 1)
-                                .thenApply(contents -> Optional.of(group).filter(any -> contents == Contents.EVENTS)))
+                                .thenApply(contents -> Optional.of(group).filter(_ -> contents == Contents.EVENTS)))
                         .toList()))
                 .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
     }
@@ -69,10 +69,10 @@ record StoredGroupDirectory(NodeEnvironment environment, NodeId self, HostedGrou
     private CompletionStage<Groups> withData(Set<GroupId> groups, boolean mayHaveMore) {
         Map<GroupId, Contents> probed = new LinkedHashMap<>();
         return probeAll(groups, probed)
-                .thenCompose(done -> probed.containsValue(Contents.PART)
+                .thenCompose(_ -> probed.containsValue(Contents.PART)
                         ? listedLogs().thenCompose(logs -> probeAll(logs, probed))
                         : completedFuture(null))
-                .thenApply(done -> new Groups(
+                .thenApply(_ -> new Groups(
                         probed.keySet().stream()
                                 .filter(group -> probed.get(group) == Contents.EVENTS)
                                 .limit(NodeRequests.MAX_GROUPS)
@@ -83,7 +83,7 @@ record StoredGroupDirectory(NodeEnvironment environment, NodeId self, HostedGrou
     private CompletionStage<Void> probeAll(Set<GroupId> groups, Map<GroupId, Contents> results) {
         CompletionStage<Void> all = completedFuture(null);
         for (GroupId group : groups) {
-            all = all.thenCompose(done -> probe(group, 1)).thenAccept(contents -> results.put(group, contents));
+            all = all.thenCompose(_ -> probe(group, 1)).thenAccept(contents -> results.put(group, contents));
         }
         return all;
     }
@@ -92,7 +92,7 @@ record StoredGroupDirectory(NodeEnvironment environment, NodeId self, HostedGrou
         Set<GroupId> logs = new TreeSet<>();
         CompletableFuture<Void> read = new CompletableFuture<>();
         environment.spawn(SharedLogRecords.readList(self, logs, read), "uitto-probe-" + environment.nextIncarnation());
-        return read.thenApply(done -> logs);
+        return read.thenApply(_ -> logs);
     }
 
     /** Later generations of a log take precedence. */

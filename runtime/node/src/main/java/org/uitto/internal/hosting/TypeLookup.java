@@ -54,7 +54,7 @@ public final class TypeLookup {
         this.admin = admin;
         this.aliases = aliases;
         this.contacts = contacts;
-        aliases.subscribe((part, log) -> waitingHere.remove(part));
+        aliases.subscribe((part, _) -> waitingHere.remove(part));
     }
 
     /** Returns the behavior of the actor {@link TypePlaces#ACTOR}. */
@@ -146,14 +146,14 @@ public final class TypeLookup {
             return completedFuture(true);
         }
         return admin.status(log, contact, false, INTERVAL)
-                .handle((status, failure) -> Optional.ofNullable(status)
+                .handle((status, _) -> Optional.ofNullable(status)
                         .map(ReplicaStatus::group)
                         .filter(group -> group.role() != GroupStatus.Role.RECOVERING))
                 .thenCompose(found -> {
                     if (found.isEmpty()) {
                         CompletableFuture<Boolean> delay = new CompletableFuture<>();
                         after(FIRST_DELAY, () -> delay.complete(true));
-                        return delay.thenCompose(done -> mayHaveData(log, contact, deadline));
+                        return delay.thenCompose(_ -> mayHaveData(log, contact, deadline));
                     } else if (found.get().log().last().index() > 0) {
                         logsWithData.add(log);
                         return completedFuture(true);
@@ -178,7 +178,7 @@ public final class TypeLookup {
         }
         CompletableFuture<GroupId> log = new CompletableFuture<>();
         Cancellable first = after(FIRST_DELAY, () -> search(name, log));
-        direct.whenComplete((result, failure) -> {
+        direct.whenComplete((_, _) -> {
             first.cancel();
             log.complete(aliases.resolve(name));
         });

@@ -52,8 +52,7 @@ final class UnresponsivePeerLogger {
 
     /** Decrements the peer's count of groups, and returns whether it is now responsive in all. */
     private boolean decrementGroupCount(NodeId peer) {
-        return unresponsiveGroupCounts.computeIfPresent(peer, (unresponsive, groups) -> groups == 1 ? null : groups - 1)
-                == null;
+        return unresponsiveGroupCounts.computeIfPresent(peer, (_, groups) -> groups == 1 ? null : groups - 1) == null;
     }
 
     /** Returns the observer for {@code self} in one group. */

@@ -75,10 +75,10 @@ public final class LeaderPlacement {
     Optional<NodeId> successor(GroupStatus status, long nowNanos) {
         if (rotation.containsKey(status.group())) {
             roundRobinVoters
-                    .computeIfAbsent(typeOf(status.group()), type -> new HashMap<>())
+                    .computeIfAbsent(typeOf(status.group()), _ -> new HashMap<>())
                     .put(status.group(), status.configuration().voters());
         }
-        History history = histories.computeIfAbsent(status.group(), added -> new History());
+        History history = histories.computeIfAbsent(status.group(), _ -> new History());
         if (status.role() != Role.LEADER) {
             history.candidate = Optional.empty();
             return Optional.empty();
@@ -157,7 +157,7 @@ public final class LeaderPlacement {
         boolean areSpread = roundRobinVoters.getOrDefault(typeOf(status.group()), Map.of()).values().stream()
                 .anyMatch(other -> !other.equals(status.configuration().voters()));
         return Optional.ofNullable(rotation.get(status.group()))
-                .filter(turn -> !areSpread)
+                .filter(_ -> !areSpread)
                 .map(turn -> voters.get(Math.floorMod(turn, voters.size())));
     }
 

@@ -40,7 +40,7 @@ public final class GroupInventory {
     private final NodeRegistry registry;
     private final Map<NodeId, Listed> listed = new HashMap<>();
     private final Set<NodeId> asking = new HashSet<>();
-    private Consumer<Listing> store = listing -> {};
+    private Consumer<Listing> store = _ -> {};
     private long initialVersion;
     private final Set<NodeId> nodes = new TreeSet<>();
     private final Set<GroupId> groups = new TreeSet<>();
@@ -158,7 +158,7 @@ public final class GroupInventory {
                     .thenCompose(stored -> client.replicas(node.address(), Optional.empty())
                             .thenAcceptAsync(
                                     replicas -> onListed(node.id(), state, stored, replicas, version), monitor))
-                    .whenCompleteAsync((done, failure) -> onFinished(node.id()), monitor);
+                    .whenCompleteAsync((_, _) -> onFinished(node.id()), monitor);
         }
     }
 

@@ -39,16 +39,15 @@ final class GroupInventoryStore extends LogJournalActor {
                 .match(Listing.class, stored -> recovered = stored)
                 .match(
                         RecoveryCompleted.class,
-                        completed ->
-                                owner.onLoaded(recovered, listing -> self.tell(new Save(listing), ActorRef.noSender())))
+                        _ -> owner.onLoaded(recovered, listing -> self.tell(new Save(listing), ActorRef.noSender())))
                 .build();
     }
 
     @Override
     public Receive createReceive() {
         return receiveBuilder()
-                .match(Save.class, save -> persist(save.listing(), done -> deleteMessages(lastSequenceNr() - 1)))
-                .matchAny(deletionResult -> {})
+                .match(Save.class, save -> persist(save.listing(), _ -> deleteMessages(lastSequenceNr() - 1)))
+                .matchAny(_ -> {})
                 .build();
     }
 }

@@ -102,11 +102,7 @@ public final class RegistryClient implements ClusterNodes {
                 .thenCompose(reply -> {
                     List<ReplicaSummary> page = reply.page();
                     return reply.hasMore()
-                            ? replicas(
-                                            address,
-                                            Optional.of(
-                                                    page.get(page.size() - 1).group()),
-                                            timeout)
+                            ? replicas(address, Optional.of(page.getLast().group()), timeout)
                                     .thenApply(rest -> Stream.concat(page.stream(), rest.stream())
                                             .toList())
                             : completedFuture(page);
@@ -227,14 +223,13 @@ public final class RegistryClient implements ClusterNodes {
 
     @Override
     public CompletionStage<Done> pause(Duration timeout) {
-        return change(
-                "Paused by an operator.", (known, up) -> known.withPaused(true, clockMillis.getAsLong()), timeout);
+        return change("Paused by an operator.", (known, _) -> known.withPaused(true, clockMillis.getAsLong()), timeout);
     }
 
     @Override
     public CompletionStage<Done> resume(Duration timeout) {
         return change(
-                "Resumed by an operator.", (known, up) -> known.withPaused(false, clockMillis.getAsLong()), timeout);
+                "Resumed by an operator.", (known, _) -> known.withPaused(false, clockMillis.getAsLong()), timeout);
     }
 
     @Override
@@ -259,7 +254,7 @@ public final class RegistryClient implements ClusterNodes {
     public CompletionStage<Done> cancelRetirement(Set<NodeId> nodes, Duration timeout) {
         return change(
                 "The retirement of nodes " + nodes + " was canceled by an operator.",
-                (known, up) -> nodes.stream()
+                (known, _) -> nodes.stream()
                         .map(
                                 id -> Optional.ofNullable(known.nodes().get(id))
                                         .filter(NodeRecord::isRetiring)

@@ -45,7 +45,7 @@ final class RegistryStore extends LogJournalActor {
     public Receive createReceiveRecover() {
         return receiveBuilder()
                 .match(Registry.class, stored -> written = stored)
-                .match(RecoveryCompleted.class, completed -> owner.onLoaded(written))
+                .match(RecoveryCompleted.class, _ -> owner.onLoaded(written))
                 .build();
     }
 
@@ -56,16 +56,13 @@ final class RegistryStore extends LogJournalActor {
 
     @Override
     public Receive createReceive() {
-        return receiveBuilder()
-                .match(Save.class, this::write)
-                .matchAny(deletionResult -> {})
-                .build();
+        return receiveBuilder().match(Save.class, this::write).matchAny(_ -> {}).build();
     }
 
     private void write(Save save) {
         if (!save.registry().equals(written) && !(save.isOptional() && written.equals(Registry.EMPTY))) {
             written = save.registry();
-            persist(written, done -> deleteMessages(lastSequenceNr() - 1));
+            persist(written, _ -> deleteMessages(lastSequenceNr() - 1));
         }
     }
 }

@@ -157,7 +157,7 @@ final class Coordinator {
                                 .toCompletableFuture())
                         .toArray(CompletableFuture[]::new))
                 .thenAcceptAsync(
-                        done -> {
+                        _ -> {
                             RepairPolicy policy = new RepairPolicy(
                                     nodes, GroupSurvey.of(replicas), minReplicas, settings.repairAfter());
                             Optional<Plan> plan = settings.isEnabled() ? Optional.of(policy.plan()) : Optional.empty();
@@ -285,9 +285,7 @@ final class Coordinator {
         if (!next.initial().equals(known.initial())) {
             environment
                     .placementLog()
-                    .info(
-                            "Placement decision: {}",
-                            next.decisions().get(next.decisions().size() - 1).text());
+                    .info("Placement decision: {}", next.decisions().getLast().text());
             registry.merge(next);
         }
     }

@@ -33,7 +33,7 @@ final class FailureDetector {
     }
 
     private History of(NodeId node) {
-        return nodes.computeIfAbsent(node, added -> new History());
+        return nodes.computeIfAbsent(node, _ -> new History());
     }
 
     void onRound() {

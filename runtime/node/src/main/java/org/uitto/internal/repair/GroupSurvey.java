@@ -79,7 +79,7 @@ final class GroupSurvey {
         Set<NodeId> eligible = new HashSet<>(hosts);
         Set<NodeId> learners = configuration.learners();
         eligible.removeIf(node -> !voters().contains(node) && (!accepting.contains(node) || learners.contains(node)));
-        return new GroupPlacement(voters(), leader.filter(any -> isMovable), eligible);
+        return new GroupPlacement(voters(), leader.filter(_ -> isMovable), eligible);
     }
 
     /** Returns the move to {@code after}, which also removes the learners among {@code drained}. It transfers leadership only to a new replica. */

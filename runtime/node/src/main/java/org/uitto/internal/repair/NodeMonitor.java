@@ -189,7 +189,7 @@ public final class NodeMonitor extends AbstractBehavior<Object> {
             capacityCheck = CompletableFuture.supplyAsync(
                             environment::hasCapacity,
                             environment.system().dispatchers().lookup(DispatcherSelector.blocking()))
-                    .exceptionally(failure -> false);
+                    .exceptionally(_ -> false);
         }
     }
 
@@ -296,7 +296,7 @@ public final class NodeMonitor extends AbstractBehavior<Object> {
                     .thenAcceptAsync(
                             refusal -> {
                                 registering.remove(address);
-                                refusal.filter(any -> state.isEnabled())
+                                refusal.filter(_ -> state.isEnabled())
                                         .ifPresent(reason -> environment
                                                 .log()
                                                 .info(
@@ -315,7 +315,7 @@ public final class NodeMonitor extends AbstractBehavior<Object> {
         if (refusal.isEmpty()) {
             registry.update(update.change());
             update.change().decisions().stream()
-                    .reduce((earlier, later) -> later)
+                    .reduce((_, later) -> later)
                     .ifPresent(decision -> environment.placementLog().info("Placement decision: {}", decision.text()));
         }
         update.replyTo().tell(new Updated(refusal));

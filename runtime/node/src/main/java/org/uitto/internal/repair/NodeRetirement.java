@@ -129,7 +129,7 @@ public final class NodeRetirement {
         String reason;
         try {
             reason = round(deadline);
-        } catch (CompletionException e) {
+        } catch (CompletionException _) {
             reason = "A node stopped replying.";
         }
         if (isStarted && !reason.isEmpty() && !reason.equals(lastReason) && !deadline.isExpired()) {

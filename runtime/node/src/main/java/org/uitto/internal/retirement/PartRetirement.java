@@ -107,8 +107,7 @@ record PartRetirement(
                                 .filter(part -> SliceOwners.typeOf(part)
                                         .map(SliceOwners::firstGroupOf)
                                         .equals(Optional.of(name.value())))
-                                .map(part -> drop(log.getKey(), part)
-                                        .thenCompose(dropped -> awaitPurge(log.getKey(), part))))
+                                .map(part -> drop(log.getKey(), part).thenCompose(_ -> awaitPurge(log.getKey(), part))))
                         .toList()));
     }
 

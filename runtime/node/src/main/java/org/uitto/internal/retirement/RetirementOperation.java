@@ -75,8 +75,8 @@ public record RetirementOperation(
 
     private CompletionStage<Retirement> plan(Census cluster) {
         return parts().requireEmptyLog(cluster)
-                .thenCompose(checked -> parts().requireRunningLogs(cluster))
-                .thenCompose(checked -> inNodes(cluster, Step.LIST))
+                .thenCompose(_ -> parts().requireRunningLogs(cluster))
+                .thenCompose(_ -> inNodes(cluster, Step.LIST))
                 .thenCompose(stored -> inGroups(cluster, false).thenApply(waiting -> new Retirement(stored, waiting)));
     }
 
@@ -87,12 +87,12 @@ public record RetirementOperation(
     /** Returns what was deleted. */
     public CompletionStage<Retirement> run() {
         return survey().thenCompose(cluster -> plan(cluster)
-                .thenCompose(accepted -> inNodes(cluster, Step.MARK))
-                .thenCompose(marked -> parts().run(cluster))
-                .thenCompose(purged -> inNodes(cluster, Step.DELETE))
+                .thenCompose(_ -> inNodes(cluster, Step.MARK))
+                .thenCompose(_ -> parts().run(cluster))
+                .thenCompose(_ -> inNodes(cluster, Step.DELETE))
                 .thenCompose(deleted -> forget(cluster, new TreeMap<>())
-                        .thenCompose(discarded -> inNodes(cluster, Step.UNMARK)
-                                .thenApply(unmarked -> new Retirement(deleted, discarded)))));
+                        .thenCompose(discarded ->
+                                inNodes(cluster, Step.UNMARK).thenApply(_ -> new Retirement(deleted, discarded)))));
     }
 
     /** Repeats if there are new groups afterwards, because a split copies the peers of its parent. */

@@ -25,7 +25,7 @@ public final class AddressParser {
         }
         try {
             return config.getStringList(CONTACT_POINTS);
-        } catch (ConfigException.WrongType e) {
+        } catch (ConfigException.WrongType _) {
             throw SettingException.at(
                     config,
                     CONTACT_POINTS,
@@ -37,7 +37,7 @@ public final class AddressParser {
     static ConfigObject members(Config config) {
         try {
             return config.getObject(MEMBERS);
-        } catch (ConfigException.WrongType e) {
+        } catch (ConfigException.WrongType _) {
             throw SettingException.at(
                     config,
                     MEMBERS,

@@ -464,7 +464,7 @@ public record UittoSettings(
     private static <T> T parsed(Config config, String path, Supplier<T> read, String problem) {
         try {
             return read.get();
-        } catch (ConfigException.WrongType | ConfigException.BadValue e) {
+        } catch (ConfigException.WrongType | ConfigException.BadValue _) {
             String value = config.getValue(path).render(ConfigRenderOptions.concise());
             throw SettingException.at(config, path, value + " is " + problem);
         }

@@ -56,7 +56,7 @@ final class CatalogReads {
                             log,
                             replyTo ->
                                     new ReadOnlyRequest(Consistency.linearizable(), new LogCommand.GetParts(replyTo)))
-                    .whenComplete((parts, failure) -> {
+                    .whenComplete((_, failure) -> {
                         // An ordinary actor of this name rejects the read.
                         boolean isAnswered = failure == null
                                 || StageFailures.causeOf(failure) instanceof ReplicationException.Rejected;

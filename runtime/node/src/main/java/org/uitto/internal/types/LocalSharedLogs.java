@@ -162,7 +162,7 @@ final class LocalSharedLogs {
         started.remove(group);
         CompletableFuture<Void> isUnlisted = new CompletableFuture<>();
         list.tell(new SharedLogList.Remove(group, isUnlisted), org.apache.pekko.actor.ActorRef.noSender());
-        return hosting.stop(group).thenCompose(stopped -> isUnlisted);
+        return hosting.stop(group).thenCompose(_ -> isUnlisted);
     }
 
     /** Runs a type in a log as soon as that has it. */

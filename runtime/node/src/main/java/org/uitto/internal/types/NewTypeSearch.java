@@ -153,7 +153,7 @@ final class NewTypeSearch {
         if (!ready.isEmpty() && !isComplete) {
             takeCensus(ready, true);
         } else if (!ready.isEmpty()) {
-            GroupId log = ready.get(0).log();
+            GroupId log = ready.getFirst().log();
             placement.await(
                     catalogs.add(
                             log,
@@ -161,7 +161,7 @@ final class NewTypeSearch {
                                     .filter(placed -> placed.log().equals(log))
                                     .map(placed -> placed.group().value())
                                     .toList()),
-                    done -> {});
+                    _ -> {});
         }
     }
 

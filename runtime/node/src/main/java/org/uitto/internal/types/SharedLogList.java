@@ -54,7 +54,7 @@ final class SharedLogList extends LogJournalActor {
     public Receive createReceiveRecover() {
         return receiveBuilder()
                 .match(String.class, event -> SharedLogRecords.apply(event, logs))
-                .match(RecoveryCompleted.class, completed -> report())
+                .match(RecoveryCompleted.class, _ -> report())
                 .build();
     }
 
@@ -72,7 +72,7 @@ final class SharedLogList extends LogJournalActor {
     }
 
     private void remove(Remove request) {
-        persist(SharedLogRecords.eventFor(request.log(), false), done -> {
+        persist(SharedLogRecords.eventFor(request.log(), false), _ -> {
             logs.remove(request.log());
             report();
             request.done().complete(null);
@@ -81,7 +81,7 @@ final class SharedLogList extends LogJournalActor {
 
     private void write(Add request) {
         if (!logs.contains(request.log())) {
-            persist(request.log().value(), done -> {
+            persist(request.log().value(), _ -> {
                 logs.add(request.log());
                 report();
             });

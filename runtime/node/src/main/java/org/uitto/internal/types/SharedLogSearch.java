@@ -46,7 +46,7 @@ public final class SharedLogSearch {
             Predicate<Set<String>> isSufficient,
             BiConsumer<Duration, Runnable> scheduler) {
         SharedLogSearch search = new SharedLogSearch(contacts, isSufficient, scheduler);
-        contacts.forEach(contact -> groupsAt.apply(contact).whenComplete((groups, failure) -> search.onReply(groups)));
+        contacts.forEach(contact -> groupsAt.apply(contact).whenComplete((groups, _) -> search.onReply(groups)));
         return search.result;
     }
 

@@ -114,7 +114,7 @@ public final class TypePlacement implements TypeLocations {
      * @param isWanted false if the move was cancelled. The part then runs only if the log has it
      */
     public void hostPart(HostedType part, boolean isWanted) {
-        PlacedType placed = types.computeIfAbsent(new GroupId(part.group()), group -> {
+        PlacedType placed = types.computeIfAbsent(new GroupId(part.group()), _ -> {
             PlacedType added = new PlacedType(part, catalogs.nextTypeNumber(), environment.nanoTime());
             added.phase = Phase.MOVING;
             return added;
@@ -127,7 +127,7 @@ public final class TypePlacement implements TypeLocations {
     /** Makes a log add the part of a move, and returns whether it has it. */
     public CompletionStage<Boolean> addPart(String log, String part) {
         return catalogs.add(new GroupId(log), List.of(part))
-                .thenApply(done -> aliases.logOf(part).isPresent());
+                .thenApply(_ -> aliases.logOf(part).isPresent());
     }
 
     private synchronized void open(HostedType first) {
@@ -197,7 +197,7 @@ public final class TypePlacement implements TypeLocations {
         LocalSharedLogs local = logs;
         if (placed != null) {
             aliases.logOf(part)
-                    .filter(log -> local != null)
+                    .filter(_ -> local != null)
                     .ifPresent(log -> Objects.requireNonNull(local).attachIfStarted(placed.type, log));
             execute(() -> pending.add(placed));
         }

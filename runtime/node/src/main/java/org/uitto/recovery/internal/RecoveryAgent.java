@@ -79,7 +79,7 @@ public final class RecoveryAgent {
         }
         setup.commitIndex()
                 .apply(order.group())
-                .exceptionally(noReply -> 0L)
+                .exceptionally(_ -> 0L)
                 .thenAccept(commitIndex -> execute(system, setup, order, commitIndex))
                 .exceptionally(failure -> {
                     system.log()
@@ -106,7 +106,7 @@ public final class RecoveryAgent {
                                 isWriteStarted));
                     }
                 })
-                .whenComplete((done, failure) -> {
+                .whenComplete((_, failure) -> {
                     Throwable cause = failure != null && failure.getCause() != null ? failure.getCause() : failure;
                     if (cause == null
                             || !isWriteStarted

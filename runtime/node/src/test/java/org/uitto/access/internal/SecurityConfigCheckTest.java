@@ -45,7 +45,7 @@ class SecurityConfigCheckTest {
     @CsvSource({"10.1.2.3, 10.1.2.3", "0.0.0.0, every address of this machine", "::, every address of this machine"})
     void warnsOfPlainTcpOnTheNetworkAndGivesTheFix(String host, String named) {
         Finding finding = findings(CLOSED + "pekko.remote.artery.canonical.hostname = \"" + host + "\"")
-                .get(0);
+                .getFirst();
 
         assertEquals("pekko.remote.artery.canonical.hostname", finding.path());
         assertFalse(finding.isRefused());
@@ -75,7 +75,7 @@ class SecurityConfigCheckTest {
             })
     void rejectsTlsSettingsOverriddenByAnotherTransport(String settings) {
         Finding finding = findings(CLOSED + LOOPBACK + settings.replace(TLS_FIRST, TLS + PLAIN))
-                .get(0);
+                .getFirst();
 
         assertEquals("pekko.remote.artery.transport", finding.path());
         assertTrue(finding.isRefused());

@@ -41,7 +41,7 @@ class PlannerTest {
     private record Scenario(
             SortedMap<GroupId, GroupPlacement> places, Set<NodeId> staying, Set<NodeId> silent, int replicas) {
         SortedMap<GroupId, GroupPlacement> planned() {
-            return new Planner(places, staying, any -> replicas, Map.of()).plan();
+            return new Planner(places, staying, _ -> replicas, Map.of()).plan();
         }
 
         Scenario as(SortedMap<GroupId, GroupPlacement> planned) {
@@ -113,7 +113,7 @@ class PlannerTest {
             SortedMap<GroupId, GroupPlacement> planned = scenario.planned();
 
             String about = seed + ": " + scenario + " to " + planned;
-            planned.forEach((group, place) -> {
+            planned.forEach((_, place) -> {
                 assertEquals(scenario.replicas(), place.voters().size(), about);
                 assertTrue(scenario.staying().containsAll(place.voters()), about);
                 assertTrue(place.voters().contains(place.leader().orElseThrow()), about);
@@ -141,14 +141,14 @@ class PlannerTest {
         for (int seed = 0; seed < CLUSTERS; seed++) {
             Scenario scenario = randomScenario(seed, 0);
             SortedMap<GroupId, GroupPlacement> before =
-                    new Planner(scenario.places(), scenario.staying(), any -> scenario.replicas(), Map.of()).plan();
+                    new Planner(scenario.places(), scenario.staying(), _ -> scenario.replicas(), Map.of()).plan();
             Set<NodeId> more = new TreeSet<>(nodes(12));
             SortedMap<GroupId, GroupPlacement> reachable = new TreeMap<>();
             before.forEach(
                     (group, place) -> reachable.put(group, new GroupPlacement(place.voters(), place.leader(), more)));
 
             SortedMap<GroupId, GroupPlacement> after =
-                    new Planner(reachable, more, any -> scenario.replicas(), Map.of()).plan();
+                    new Planner(reachable, more, _ -> scenario.replicas(), Map.of()).plan();
 
             int copies = 0;
             int lacking = 0;
@@ -190,7 +190,7 @@ class PlannerTest {
         SortedMap<GroupId, GroupPlacement> places = new TreeMap<>();
         places.put(group, lost);
 
-        assertEquals(places, new Planner(places, nodes(5), any -> 3, Map.of()).plan());
+        assertEquals(places, new Planner(places, nodes(5), _ -> 3, Map.of()).plan());
     }
 
     @Test
@@ -202,7 +202,7 @@ class PlannerTest {
         Set<NodeId> staying = nodes(4);
         staying.remove(abc[2]);
 
-        SortedMap<GroupId, GroupPlacement> planned = new Planner(places, staying, any -> 3, Map.of()).plan();
+        SortedMap<GroupId, GroupPlacement> planned = new Planner(places, staying, _ -> 3, Map.of()).plan();
 
         assertEquals(
                 new TreeSet<>(Arrays.asList(abc)),

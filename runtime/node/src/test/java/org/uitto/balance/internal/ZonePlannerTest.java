@@ -37,12 +37,11 @@ class ZonePlannerTest {
                         new GroupId("g" + i),
                         new GroupPlacement(
                                 new TreeSet<>(nodes.subList(0, 1 + random.nextInt(nodes.size()))),
-                                Optional.of(nodes.get(0)),
+                                Optional.of(nodes.getFirst()),
                                 zones.keySet()));
             }
 
-            SortedMap<GroupId, GroupPlacement> planned =
-                    new Planner(current, zones.keySet(), any -> size, zones).plan();
+            SortedMap<GroupId, GroupPlacement> planned = new Planner(current, zones.keySet(), _ -> size, zones).plan();
 
             boolean isPossible =
                     counts(nodes, zones).map(count -> Math.min(count, size / 2)).sum() >= size;
@@ -53,7 +52,7 @@ class ZonePlannerTest {
                         counts(placement.voters(), zones).allMatch(count -> count <= size / 2),
                         "Seed " + seed);
             }
-            assertEquals(planned, new Planner(planned, zones.keySet(), any -> size, zones).plan(), "Seed " + seed);
+            assertEquals(planned, new Planner(planned, zones.keySet(), _ -> size, zones).plan(), "Seed " + seed);
         }
     }
 

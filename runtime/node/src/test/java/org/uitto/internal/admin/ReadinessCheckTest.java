@@ -133,13 +133,12 @@ class ReadinessCheckTest {
         AdminClient admin = new AdminClient(KIT.system(), UittoSettings.of(KIT.system()), new FixedRemoting(leader));
         return new ReadinessCheck(
                         admin,
-                        new DeploymentCheck(admin, group -> List.of()),
-                        new KnownNonMembership(
-                                List::of, (node, timeout) -> CompletableFuture.completedFuture(List.of())),
-                        group -> List.of(),
-                        node -> Optional.empty(),
+                        new DeploymentCheck(admin, _ -> List.of()),
+                        new KnownNonMembership(List::of, (_, _) -> CompletableFuture.completedFuture(List.of())),
+                        _ -> List.of(),
+                        _ -> Optional.empty(),
                         () -> Set.of(GROUP),
-                        group -> recoveredIndex,
+                        _ -> recoveredIndex,
                         false,
                         true,
                         Duration.ofSeconds(30))

@@ -106,7 +106,7 @@ class CensusTest {
             journalRequestCount++;
             return completedFuture(named)
                     .thenRun(onJournalRequest)
-                    .thenApply(done -> new Groups(
+                    .thenApply(_ -> new Groups(
                             stored.stream()
                                     .filter(group -> named.contains(group)
                                             || (includesUnstarted && canList && !started.containsKey(group)))
@@ -215,8 +215,8 @@ class CensusTest {
                 count.incrementAndGet() <= 2 ? failedFuture(new TimeoutException()) : completedFuture(count.get());
         Retry once = new Retry(Duration.ZERO, Duration.ZERO);
 
-        assertThrows(CompletionException.class, () -> join(once.until(KIT.system(), attempt, value -> true)));
+        assertThrows(CompletionException.class, () -> join(once.until(KIT.system(), attempt, _ -> true)));
         assertEquals(4, join(Retry.unlimited(Duration.ZERO).until(KIT.system(), attempt, value -> value == 4)));
-        assertEquals(5, join(once.until(KIT.system(), attempt, value -> false)));
+        assertEquals(5, join(once.until(KIT.system(), attempt, _ -> false)));
     }
 }

@@ -18,7 +18,7 @@ class ClusterVersionTest {
 
     private final List<Integer> saved = new ArrayList<>();
     private final ClusterVersion version =
-            new ClusterVersion(owner -> saved::add, () -> Set.of(NEW, LOADING, QUEUED), QUEUED::equals);
+            new ClusterVersion(_ -> saved::add, () -> Set.of(NEW, LOADING, QUEUED), QUEUED::equals);
 
     ClusterVersionTest() {
         version.onLoaded(NEW, 0);

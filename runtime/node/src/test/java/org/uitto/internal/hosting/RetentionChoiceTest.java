@@ -36,12 +36,12 @@ class RetentionChoiceTest {
 
         @Override
         protected CommandHandler<String, String, String> commandHandler() {
-            return (state, command) -> Effect().persist(command);
+            return (_, command) -> Effect().persist(command);
         }
 
         @Override
         protected EventHandler<String, String> eventHandler() {
-            return (state, event) -> event;
+            return (_, event) -> event;
         }
     }
 
@@ -90,7 +90,7 @@ class RetentionChoiceTest {
         assertFalse(choice.retains(new GroupId("second"), new Undecided()));
 
         assertEquals(1, logged.list.size());
-        String message = logged.list.get(0).getFormattedMessage();
+        String message = logged.list.getFirst().getFormattedMessage();
         assertTrue(message.contains(Undecided.class.getName()) && message.contains("@KeepEvents"), message);
     }
 }

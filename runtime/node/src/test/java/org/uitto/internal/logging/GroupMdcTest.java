@@ -42,7 +42,7 @@ class GroupMdcTest {
         protected CommandHandler<ActorRef<Done>, String, String> commandHandler() {
             return newCommandHandlerBuilder()
                     .forAnyState()
-                    .onAnyCommand((state, replyTo) -> {
+                    .onAnyCommand((_, replyTo) -> {
                         LOG.warn("asked");
                         return Effect().reply(replyTo, Done.getInstance());
                     })
@@ -53,7 +53,7 @@ class GroupMdcTest {
         protected EventHandler<String, String> eventHandler() {
             return newEventHandlerBuilder()
                     .forAnyState()
-                    .onAnyEvent((state, event) -> event)
+                    .onAnyEvent((_, event) -> event)
                     .build();
         }
     }

@@ -19,12 +19,11 @@ class SharedLogSearchTest {
     private final List<Runnable> timers = new ArrayList<>();
 
     private CompletableFuture<List<GroupId>> replyOf(String node) {
-        return replies.computeIfAbsent(node, first -> new CompletableFuture<>());
+        return replies.computeIfAbsent(node, _ -> new CompletableFuture<>());
     }
 
     private CompletableFuture<List<String>> search(Predicate<Set<String>> isSufficient) {
-        return SharedLogSearch.run(
-                        List.of("a", "b", "c"), this::replyOf, isSufficient, (delay, task) -> timers.add(task))
+        return SharedLogSearch.run(List.of("a", "b", "c"), this::replyOf, isSufficient, (_, task) -> timers.add(task))
                 .toCompletableFuture();
     }
 

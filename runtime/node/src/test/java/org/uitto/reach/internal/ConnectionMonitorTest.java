@@ -81,7 +81,7 @@ class ConnectionMonitorTest {
     void visitsOnlyArterysConnectionsAndEnablesKeepaliveOnThem() throws Exception {
         start("uitto.remoting.dead-connection-timeout = 60 s");
         Source.<ByteString>never()
-                .viaMat(Tcp.get(client).outgoingConnection("127.0.0.1", proxyPort), (none, connected) -> connected)
+                .viaMat(Tcp.get(client).outgoingConnection("127.0.0.1", proxyPort), (_, connected) -> connected)
                 .to(Sink.ignore())
                 .run(client)
                 .toCompletableFuture()
@@ -89,7 +89,7 @@ class ConnectionMonitorTest {
 
         waitAtMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
             List<SocketChannel> channels = new ArrayList<>();
-            RemotingSockets.forEachConnection(transport(), (actor, connection) -> channels.add(connection.channel()));
+            RemotingSockets.forEachConnection(transport(), (_, connection) -> channels.add(connection.channel()));
             assertEquals(6, channels.size());
             for (SocketChannel channel : channels) {
                 assertTrue(channel.getOption(StandardSocketOptions.SO_KEEPALIVE));
@@ -180,8 +180,7 @@ class ConnectionMonitorTest {
         ActorRef target = remote("/user");
         for (int i = 0; i < 12; i++) { // The peer keeps only its last three tables.
             if (i == 4) {
-                new ArteryLink(transport().association(peerAddress()), channel -> replies.getRef())
-                        .restart(Channel.LARGE);
+                new ArteryLink(transport().association(peerAddress()), _ -> replies.getRef()).restart(Channel.LARGE);
             }
             target.tell(new Identify(i), client.deadLetters());
             tables.receiveOne(TIMEOUT);
@@ -219,7 +218,7 @@ class ConnectionMonitorTest {
     }
 
     private org.apache.pekko.actor.Address peerAddress() {
-        return ((ExtendedActorSystem) systems.get(0)).provider().getDefaultAddress();
+        return ((ExtendedActorSystem) systems.getFirst()).provider().getDefaultAddress();
     }
 
     private ArteryTransport transport() {
@@ -285,7 +284,7 @@ class ConnectionMonitorTest {
         Thread thread = new Thread(() -> {
             try {
                 task.run();
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // The socket was closed.
             }
         });

@@ -93,6 +93,6 @@ class ForcedReconfigurationTest {
     private static StorageRecord storageAfter(Consumer<Consumer<List<LogMutation>>> change) {
         List<LogMutation> written = new ArrayList<>();
         change.accept(written::addAll);
-        return ((StorageSaved) written.get(written.size() - 1)).value();
+        return ((StorageSaved) written.getLast()).value();
     }
 }

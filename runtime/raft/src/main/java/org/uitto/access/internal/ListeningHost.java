@@ -27,7 +27,7 @@ public record ListeningHost(String name) {
     public boolean isOpenToOthers() {
         try {
             return !address().isLoopbackAddress();
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return true;
         }
     }
@@ -47,7 +47,7 @@ public record ListeningHost(String name) {
     public String toString() {
         try {
             return address().isAnyLocalAddress() ? "every address of this machine" : name;
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return name;
         }
     }

@@ -18,7 +18,7 @@ public final class StageResults {
         List<CompletableFuture<T>> futures =
                 stages.stream().map(CompletionStage::toCompletableFuture).toList();
         return CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
-                .thenApply(done -> futures.stream().map(CompletableFuture::join).toList());
+                .thenApply(_ -> futures.stream().map(CompletableFuture::join).toList());
     }
 
     /** Starts a request for each key, and returns the results in the order of {@code keys}, or fails if one has failed. */
@@ -36,7 +36,7 @@ public final class StageResults {
     /** Like {@link #byKey}, but omits the keys whose requests fail. */
     public static <K, V> CompletionStage<Map<K, V>> successful(
             Collection<K> keys, Function<K, CompletionStage<V>> request) {
-        return byKey(keys, key -> request.apply(key).handle((value, failure) -> Optional.ofNullable(value)))
+        return byKey(keys, key -> request.apply(key).handle((value, _) -> Optional.ofNullable(value)))
                 .thenApply(outcomes -> {
                     Map<K, V> results = new LinkedHashMap<>();
                     outcomes.forEach((key, outcome) -> outcome.ifPresent(value -> results.put(key, value)));

@@ -31,7 +31,7 @@ public record ArteryRemoting(ActorSystem<?> system) implements Remoting {
     public Stream<String> addressesOf(String host) {
         try {
             return Arrays.stream(InetAddress.getAllByName(host)).map(InetAddress::getHostAddress);
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return Stream.empty(); // The host names that the nodes use for each other need not resolve here.
         }
     }

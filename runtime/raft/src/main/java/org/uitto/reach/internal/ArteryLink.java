@@ -119,7 +119,7 @@ final class ArteryLink implements PeerLiveness.Link {
     /** The kernel completes the connection, so that a busy process on either side does not affect the result. */
     @Override
     public void startConnectionAttempt() {
-        Socket established = sockets.get(0).channel().socket();
+        Socket established = sockets.getFirst().channel().socket();
         attemptFailedAtOnce = false;
         SocketChannel channel;
         try {
@@ -127,13 +127,13 @@ final class ArteryLink implements PeerLiveness.Link {
             attempt = channel;
             channel.configureBlocking(false);
             channel.bind(new InetSocketAddress(established.getLocalAddress(), 0));
-        } catch (IOException e) {
+        } catch (IOException _) {
             cancelConnectionAttempt(); // A local failure, such as too many open files, shows nothing about the peer.
             return;
         }
         try {
             channel.connect(established.getRemoteSocketAddress());
-        } catch (IOException e) {
+        } catch (IOException _) {
             attemptFailedAtOnce = true;
         }
     }
@@ -142,7 +142,7 @@ final class ArteryLink implements PeerLiveness.Link {
     public boolean hasConnectionAttemptFailed() {
         try {
             return attemptFailedAtOnce || (attempt != null && !attempt.finishConnect());
-        } catch (IOException e) {
+        } catch (IOException _) {
             return true;
         } finally {
             cancelConnectionAttempt();
@@ -154,7 +154,7 @@ final class ArteryLink implements PeerLiveness.Link {
             if (attempt != null) {
                 attempt.close();
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The socket is released nevertheless.
         }
         attempt = null;

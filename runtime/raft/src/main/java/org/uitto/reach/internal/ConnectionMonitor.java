@@ -62,7 +62,7 @@ public final class ConnectionMonitor extends AbstractActorWithTimers {
     @Override
     public Receive createReceive() {
         return receiveBuilder()
-                .matchEquals(Tick.INSTANCE, tick -> onTick())
+                .matchEquals(Tick.INSTANCE, _ -> onTick())
                 .match(Acknowledged.class, this::onAcknowledged)
                 .build();
     }
@@ -140,7 +140,7 @@ public final class ConnectionMonitor extends AbstractActorWithTimers {
         @Override
         public Receive createReceive() {
             return receiveBuilder()
-                    .matchAny(ack -> getContext().getParent().tell(acknowledged, ActorRef.noSender()))
+                    .matchAny(_ -> getContext().getParent().tell(acknowledged, ActorRef.noSender()))
                     .build();
         }
     }

@@ -155,7 +155,7 @@ final class PeerLiveness {
             LOG.warn(
                     "Closing dead connections to {}: no reply for {} s ({}) on the streams {}. Reconnecting.",
                     peer,
-                    TICK.multipliedBy(silence(dead.get(0)).ticks()).toSeconds(),
+                    TICK.multipliedBy(silence(dead.getFirst()).ticks()).toSeconds(),
                     ConnectionMonitor.TIMEOUT,
                     dead.toString().toLowerCase(Locale.ROOT));
         }

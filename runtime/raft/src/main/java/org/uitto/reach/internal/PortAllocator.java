@@ -46,7 +46,7 @@ public final class PortAllocator {
     private static boolean reserve(int port) {
         try {
             RESERVATIONS.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
-        } catch (BindException e) {
+        } catch (BindException _) {
             return false;
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot bind the loopback UDP port " + port + " to reserve TCP ports", e);
@@ -60,7 +60,7 @@ public final class PortAllocator {
     private static boolean isFree(int port) {
         try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             return socket.isBound();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

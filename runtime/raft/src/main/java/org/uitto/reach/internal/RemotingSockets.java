@@ -85,9 +85,9 @@ final class RemotingSockets {
                 InetSocketAddress endpoint =
                         outgoing.org$apache$pekko$io$TcpOutgoingConnection$$connect.remoteAddress();
                 Optional<Object> write = Optional.<Object>of(connection.org$apache$pekko$io$TcpConnection$$pendingWrite)
-                        .filter(pending -> connection.writePending());
+                        .filter(_ -> connection.writePending());
                 for (Address peer : byEndpoint.getOrDefault(endpoint, List.of())) {
-                    found.computeIfAbsent(peer, none -> new ArrayList<>())
+                    found.computeIfAbsent(peer, _ -> new ArrayList<>())
                             .add(new Outbound(
                                     actor, connection.channel(), Optional.ofNullable(streams.get(actor)), write));
                 }
@@ -170,7 +170,7 @@ final class RemotingSockets {
                 channel.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, seconds(2 * KEEPALIVE_PROBES));
                 channel.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, seconds(2));
             }
-        } catch (IOException | UnsupportedOperationException | NoClassDefFoundError e) {
+        } catch (IOException | UnsupportedOperationException | NoClassDefFoundError _) {
             // The connection has just been closed, or this JVM cannot set the times, and the kernel's apply.
         }
     }

@@ -41,7 +41,7 @@ final class AwaitingStartPermit extends AbstractBehavior<RaftInput> {
     public Receive<RaftInput> createReceive() {
         return newReceiveBuilder()
                 .onMessage(StartPermit.class, this::begin)
-                .onMessage(PeerEnvelope.class, envelope -> {
+                .onMessage(PeerEnvelope.class, _ -> {
                     if (!isContacted) {
                         isContacted = true;
                         permitter.tell(
@@ -62,7 +62,7 @@ final class AwaitingStartPermit extends AbstractBehavior<RaftInput> {
                     request.onReply().accept(new ChangeReply.NotLeader());
                     return this;
                 })
-                .onAnyMessage(ignored -> this)
+                .onAnyMessage(_ -> this)
                 .build();
     }
 

@@ -134,7 +134,7 @@ public final class EventHistoryLossCheck implements RoleObserver {
             return Optional.ofNullable(configuration.members().get(node))
                     .flatMap(member -> member.contact())
                     .map(contact -> replicas.read(contact, from)
-                            .handle((page, failure) -> Optional.ofNullable(page))
+                            .handle((page, _) -> Optional.ofNullable(page))
                             .toCompletableFuture())
                     .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
         }
@@ -145,7 +145,7 @@ public final class EventHistoryLossCheck implements RoleObserver {
                     .map(voter -> read(voter, from))
                     .toList();
             return CompletableFuture.allOf(pages.toArray(CompletableFuture[]::new))
-                    .thenApply(all -> pages.stream()
+                    .thenApply(_ -> pages.stream()
                             .flatMap(page -> page.join().stream())
                             .filter(page -> page.lastIndex() >= from)
                             .min(Comparator.comparingLong(EventPage::firstIndex))

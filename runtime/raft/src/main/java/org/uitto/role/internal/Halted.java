@@ -34,7 +34,7 @@ final class Halted {
                     request.onReply().accept(0);
                     return Behaviors.same();
                 })
-                .onAnyMessage(ignored -> Behaviors.same())
+                .onAnyMessage(_ -> Behaviors.same())
                 .build();
     }
 }

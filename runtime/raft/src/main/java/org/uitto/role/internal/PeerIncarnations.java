@@ -95,7 +95,7 @@ final class PeerIncarnations implements StorageView {
      * are no sign of life; a message after {@code untilNanos} shows that the report was false.
      */
     void onCrashed(NodeId peer, long untilNanos) {
-        latest.computeIfPresent(peer, (id, known) -> new LastSeen(known.start(), known.atNanos(), untilNanos));
+        latest.computeIfPresent(peer, (_, known) -> new LastSeen(known.start(), known.atNanos(), untilNanos));
     }
 
     private SenderIncarnation classify(NodeIncarnation start, LastSeen known, long nowNanos) {

@@ -86,7 +86,7 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
     record TransferLeadership(Optional<NodeId> target, Consumer<TransferReply> onReply) implements RaftInput {
         /** Creates a request whose reply is discarded. */
         public TransferLeadership(Optional<NodeId> target) {
-            this(target, reply -> {});
+            this(target, _ -> {});
         }
     }
 

@@ -108,7 +108,7 @@ final class Recovering extends AbstractBehavior<RaftInput> {
                 .onMessage(GetStatus.class, this::onGetStatus)
                 .onMessage(TransferLeadership.class, this::onTransferLeadership)
                 .onMessage(ChangeMembers.class, this::onChangeMembers)
-                .onAnyMessage(ignored -> this)
+                .onAnyMessage(_ -> this)
                 .build();
     }
 

@@ -116,7 +116,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
                         SnapshotTaken.class,
                         taken -> same(() -> node.snapshots().save(taken)))
                 .onMessage(SnapshotChanged.class, this::onSnapshot)
-                .onMessage(GetSnapshot.class, question -> same(node.snapshots()::reportCurrent))
+                .onMessage(GetSnapshot.class, _ -> same(node.snapshots()::reportCurrent))
                 .onMessage(
                         ReplaceState.class,
                         request -> same(() -> node.snapshots().fetchState(request, state.leader())))

@@ -116,8 +116,8 @@ final class StartQueue<T> {
      */
     void onOverload(long lateNanos) {
         concurrency = Math.max(MIN_CONCURRENCY, concurrency / 2);
-        running.replaceAll((group, start) -> new Start(start.atNanos() + lateNanos, start.concurrency()));
-        electing.replaceAll((group, atNanos) -> atNanos + lateNanos);
+        running.replaceAll((_, start) -> new Start(start.atNanos() + lateNanos, start.concurrency()));
+        electing.replaceAll((_, atNanos) -> atNanos + lateNanos);
     }
 
     /** Begins to measure the delay of the replicas' dispatcher. Returns false if a measurement is still in progress. */

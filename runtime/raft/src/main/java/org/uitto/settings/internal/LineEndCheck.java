@@ -88,7 +88,7 @@ public final class LineEndCheck {
                         url,
                         ConfigParseOptions.defaults().setClassLoader(loader).setIncluder(new Includer(this)));
             }
-        } catch (ConfigException | IOException | URISyntaxException | IllegalArgumentException e) {
+        } catch (ConfigException | IOException | URISyntaxException | IllegalArgumentException _) {
             // It cannot be read again, so only its values count.
         }
     }

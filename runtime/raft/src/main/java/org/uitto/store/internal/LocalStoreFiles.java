@@ -41,7 +41,7 @@ public final class LocalStoreFiles implements StoreFiles {
     private static List<String> names(Path folder) throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
             return files.map(file -> file.getFileName().toString()).sorted().toList();
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return List.of();
         }
     }

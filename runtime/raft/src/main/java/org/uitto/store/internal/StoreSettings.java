@@ -49,7 +49,7 @@ public record StoreSettings(Path directory, long memoryBytes, long minFreeBytes)
         try {
             return !Files.getAttribute(folder, "unix:dev")
                     .equals(Files.getAttribute(folder.resolveSibling("."), "unix:dev"));
-        } catch (IOException | UnsupportedOperationException e) {
+        } catch (IOException | UnsupportedOperationException _) {
             return false; // It does not exist yet, or the platform has no device numbers.
         }
     }

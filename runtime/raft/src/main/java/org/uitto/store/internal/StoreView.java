@@ -26,9 +26,9 @@ public interface StoreView extends AutoCloseable {
     /** Scans in either direction, and need not read the values. */
     default void scanKeys(byte[] from, byte[] until, boolean isDescending, Predicate<byte[]> visitor) {
         if (isDescending) {
-            scanDescending(from, until, (key, value) -> visitor.test(key));
+            scanDescending(from, until, (key, _) -> visitor.test(key));
         } else {
-            scan(from, until, (key, value) -> visitor.test(key));
+            scan(from, until, (key, _) -> visitor.test(key));
         }
     }
 

@@ -52,8 +52,7 @@ public final class WorkingCopy {
 
     /** Runs a task that may block, after all earlier ones. Only a task may call the methods that change the store. */
     public synchronized <T> CompletableFuture<T> submit(Supplier<T> task) {
-        CompletableFuture<T> result =
-                lastTask.handleAsync((earlier, itsFailure) -> task.get(), provider.writeExecutor());
+        CompletableFuture<T> result = lastTask.handleAsync((_, _) -> task.get(), provider.writeExecutor());
         lastTask = result.thenRun(() -> {}); // Does not retain the result.
         return result;
     }
@@ -101,7 +100,7 @@ public final class WorkingCopy {
         @Override
         public void close() {
             synchronized (WorkingCopy.this) {
-                pinCounts.computeIfPresent(pinned, (same, count) -> count == 1 ? null : count - 1);
+                pinCounts.computeIfPresent(pinned, (_, count) -> count == 1 ? null : count - 1);
             }
             closeIfUnused(pinned);
         }

@@ -54,7 +54,7 @@ class RemotingSocketsTest {
 
         client.resolveActorRef(peer + "/user").tell(new Identify(1), ActorRef.noSender());
         Map<Channel, ActorRef> before = await(sockets, peer, Set.of(Channel.values()));
-        new ArteryLink(transport.association(peer), channel -> client.deadLetters()).restart(Channel.LARGE);
+        new ArteryLink(transport.association(peer), _ -> client.deadLetters()).restart(Channel.LARGE);
         before.remove(Channel.LARGE);
 
         assertEquals(before, await(sockets, peer, Set.of(Channel.CONTROL, Channel.ORDINARY)));

@@ -48,7 +48,7 @@ class EventHistoryLossCheckTest {
 
     private static Map<NodeId, Member> members(String nodes) {
         return Arrays.stream(nodes.split(""))
-                .collect(Collectors.toMap(NodeId::new, Member::at, (a, b) -> a, TreeMap::new));
+                .collect(Collectors.toMap(NodeId::new, Member::at, (a, _) -> a, TreeMap::new));
     }
 
     private boolean mayMove(String from, String to) {
@@ -63,8 +63,8 @@ class EventHistoryLossCheckTest {
 
     @Test
     void waitsUntilEveryNewVoterHasAllEvents() {
-        histories.put("a", index -> true);
-        histories.put("d", index -> true);
+        histories.put("a", _ -> true);
+        histories.put("d", _ -> true);
         assertFalse(mayMove("a", "de"), "e does not reply");
 
         histories.put("e", index -> index > 15);
@@ -73,7 +73,7 @@ class EventHistoryLossCheckTest {
         histories.put("e", index -> index != 9);
         assertFalse(mayMove("a", "de"), "e has a gap");
 
-        histories.put("e", index -> true);
+        histories.put("e", _ -> true);
         assertTrue(mayMove("a", "de"));
         assertFalse(check.isCopied(CHANGE_INDEX + 1), "another change needs another check");
     }
@@ -93,11 +93,11 @@ class EventHistoryLossCheckTest {
     void waitsForEventsThatTheNewVoterCompactedWhileItWasCopying() {
         lastIndex = CHANGE_INDEX + 20;
         check.onCommitted(lastIndex);
-        histories.put("a", index -> true);
+        histories.put("a", _ -> true);
         histories.put("d", index -> index <= CHANGE_INDEX || index > CHANGE_INDEX + 10);
         assertFalse(mayMove("a", "d"));
 
-        histories.put("d", index -> true);
+        histories.put("d", _ -> true);
         assertTrue(mayMove("a", "d"));
     }
 
@@ -106,8 +106,8 @@ class EventHistoryLossCheckTest {
         Configuration move = Configuration.of(members("a"))
                 .withLearners(members("d"))
                 .towards(members("d").keySet());
-        histories.put("a", index -> true);
-        histories.put("d", index -> true);
+        histories.put("a", _ -> true);
+        histories.put("d", _ -> true);
         check.check(move, CHANGE_INDEX);
         histories.clear();
 
@@ -118,7 +118,7 @@ class EventHistoryLossCheckTest {
 
     @Test
     void doesNotWaitForExpiredEvents() {
-        histories.put("a", index -> true);
+        histories.put("a", _ -> true);
         histories.put("d", index -> index >= 8);
         oldestKeptMillis = 7;
         assertFalse(mayMove("a", "d"));
@@ -129,12 +129,12 @@ class EventHistoryLossCheckTest {
 
     @Test
     void aRemovalWaitsUntilOneRemainingVoterHasAllEvents() {
-        histories.put("a", index -> true);
+        histories.put("a", _ -> true);
         histories.put("b", index -> index > 10);
         histories.put("c", index -> index > 10);
         assertFalse(mayMove("abc", "bc"));
 
-        histories.put("c", index -> true);
+        histories.put("c", _ -> true);
         assertTrue(mayMove("abc", "bc"));
     }
 
@@ -151,7 +151,7 @@ class EventHistoryLossCheckTest {
     @Test
     void replacesASilentVoterIfNoEventIsMissing() {
         oldestKeptMillis = Long.MIN_VALUE;
-        List.of("a", "b", "d").forEach(node -> histories.put(node, index -> true));
+        List.of("a", "b", "d").forEach(node -> histories.put(node, _ -> true));
 
         assertTrue(mayMove("abc", "abd"));
     }
@@ -160,11 +160,11 @@ class EventHistoryLossCheckTest {
     void waitsForARangeWithoutEventsIfEventsNeverExpire() {
         oldestKeptMillis = Long.MIN_VALUE;
         events = ByteString.emptyByteString();
-        histories.put("a", index -> true);
+        histories.put("a", _ -> true);
         histories.put("d", index -> index > 10);
         assertFalse(mayMove("a", "d"));
 
-        histories.put("d", index -> true);
+        histories.put("d", _ -> true);
         assertTrue(mayMove("a", "d"));
     }
 }

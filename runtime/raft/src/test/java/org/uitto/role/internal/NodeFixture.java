@@ -189,7 +189,7 @@ final class NodeFixture implements AutoCloseable {
                         halted.set(reason);
                     }
                 },
-                index -> true,
+                _ -> true,
                 inheritsState,
                 () -> ProtocolVersion.FIRST,
                 new SnapshotFolders(SnapshotDisk.none(), new NodeId("a"), new GroupId("g"), () -> 0));

@@ -67,9 +67,9 @@ class StartPermitterTest {
 
     private void completeProbe() {
         if (!areReplicasBlocked) {
-            replicaTasks.remove(0).run();
+            replicaTasks.removeFirst().run();
         }
-        raftTasks.remove(0).run();
+        raftTasks.removeFirst().run();
         permitter.selfInbox().getAllReceived().forEach(permitter::run);
     }
 
@@ -206,7 +206,7 @@ class StartPermitterTest {
 
     @Test
     void noElectionIsReportedWhileNoGroupWaits() {
-        StartPermitHolder holder = request(16).get(0);
+        StartPermitHolder holder = request(16).getFirst();
 
         holder.onTransition(leaderless(0), Transition.to(leaderless(1)), new InMemoryLog());
 

@@ -86,7 +86,7 @@ class StartQueueTest {
         enqueue(1_000);
         List<Integer> inProgress = new ArrayList<>(queue.next(0));
         for (int i = 0; i < 100; i++) {
-            queue.onFinished(inProgress.remove(/* index */ 0), 0);
+            queue.onFinished(inProgress.removeFirst(), 0);
             inProgress.addAll(queue.next(0));
         }
         assertEquals(20, inProgress.size());
@@ -95,7 +95,7 @@ class StartQueueTest {
         queue.onOverload(1);
         queue.onOverload(1);
         for (int i = 0; i < 12; i++) {
-            queue.onFinished(inProgress.remove(/* index */ 0), 0);
+            queue.onFinished(inProgress.removeFirst(), 0);
         }
         assertTrue(queue.next(0).size() <= 12, "starts are throttled after an overload");
     }

@@ -71,7 +71,7 @@ public final class RateLimitedLogger {
      */
     public Logger on(Logger target) {
         return (Logger) Proxy.newProxyInstance(
-                Logger.class.getClassLoader(), new Class<?>[] {Logger.class}, (proxy, method, arguments) -> {
+                Logger.class.getClassLoader(), new Class<?>[] {Logger.class}, (_, method, arguments) -> {
                     boolean isLimited = LIMITED_LEVELS.contains(method.getName())
                             && arguments != null
                             && arguments[0] instanceof String;
@@ -88,7 +88,7 @@ public final class RateLimitedLogger {
 
     private boolean shouldLog(Logger target, String level, @Nullable Object[] arguments) {
         String format = (String) arguments[0];
-        FormatCounter counter = counters.computeIfAbsent(format, added -> new FormatCounter());
+        FormatCounter counter = counters.computeIfAbsent(format, _ -> new FormatCounter());
         synchronized (counter) {
             long now = clock.getAsLong();
             boolean isWindowOver = now - counter.windowStartNanos >= counter.window.toNanos();

@@ -62,7 +62,7 @@ public final class DefaultImplementationLoader extends ImplementationLoader {
             spawner.setAccessible(true);
             return ((BiFunction<Object, Object, Behavior<Command>>) spawner.newInstance())
                     .apply(behavior, context.asJava());
-        } catch (ClassNotFoundException e) {
+        } catch (ClassNotFoundException _) {
             return super.spawned(behavior, context); // A production build may leave out the test kit.
         } catch (ReflectiveOperationException e) {
             throw new LinkageError(

@@ -57,19 +57,19 @@ public final class CommandHandlerBuilderByState<Command, S extends State, State>
     @Override
     public CommandHandlerBuilder<Command, State> onAnyCommand(BiFunction<S, Command, Effect<State, State>> handler) {
         CommandHandlerBuilder<Command, State> all = new CommandHandlerBuilder<>();
-        all.forAnyState().onCommand(command -> true, (BiFunction<State, Command, Effect<State, State>>)
+        all.forAnyState().onCommand(_ -> true, (BiFunction<State, Command, Effect<State, State>>)
                 super.onAnyCommand(handler)::apply);
         return all;
     }
 
     @Override
     public CommandHandlerBuilder<Command, State> onAnyCommand(Function<Command, Effect<State, State>> handler) {
-        return onAnyCommand((state, command) -> handler.apply(command));
+        return onAnyCommand((_, command) -> handler.apply(command));
     }
 
     @Override
     public CommandHandlerBuilder<Command, State> onAnyCommand(Supplier<Effect<State, State>> handler) {
-        return onAnyCommand((state, command) -> handler.get());
+        return onAnyCommand((_, _) -> handler.get());
     }
 
     @Override

@@ -28,14 +28,14 @@ public final class CommandHandlerWithReplyBuilderByState<Command, S extends Stat
     /** Handles commands of {@code type}, with a handler that does not need the state. */
     public <C extends Command> CommandHandlerWithReplyBuilderByState<Command, S, State> onCommand(
             Class<C> type, Function<C, ReplyEffect<State>> handler) {
-        cases.onCommand(type, (state, command) -> handler.apply(command));
+        cases.onCommand(type, (_, command) -> handler.apply(command));
         return this;
     }
 
     /** Handles commands of {@code type}, with a handler that needs neither the state nor the command. */
     public <C extends Command> CommandHandlerWithReplyBuilderByState<Command, S, State> onCommand(
             Class<C> type, Supplier<ReplyEffect<State>> handler) {
-        cases.onCommand(type, (state, command) -> handler.get());
+        cases.onCommand(type, (_, _) -> handler.get());
         return this;
     }
 
@@ -49,7 +49,7 @@ public final class CommandHandlerWithReplyBuilderByState<Command, S extends Stat
     /** Handles the commands that {@code predicate} accepts, with a handler that does not need the state. */
     public CommandHandlerWithReplyBuilderByState<Command, S, State> onCommand(
             Predicate<Command> predicate, Function<Command, ReplyEffect<State>> handler) {
-        cases.onCommand(predicate, (state, command) -> handler.apply(command));
+        cases.onCommand(predicate, (_, command) -> handler.apply(command));
         return this;
     }
 
@@ -61,12 +61,12 @@ public final class CommandHandlerWithReplyBuilderByState<Command, S extends Stat
 
     /** Handles every command that no earlier case matches, with a handler that does not need the state. */
     public CommandHandlerWithReply<Command, State> onAnyCommand(Function<Command, ReplyEffect<State>> handler) {
-        return CommandHandlerWithReplyBuilder.withReply(cases.onAnyCommand((state, command) -> handler.apply(command)));
+        return CommandHandlerWithReplyBuilder.withReply(cases.onAnyCommand((_, command) -> handler.apply(command)));
     }
 
     /** Handles every command that no earlier case matches, with a handler that needs neither the state nor the command. */
     public CommandHandlerWithReply<Command, State> onAnyCommand(Supplier<ReplyEffect<State>> handler) {
-        return CommandHandlerWithReplyBuilder.withReply(cases.onAnyCommand((state, command) -> handler.get()));
+        return CommandHandlerWithReplyBuilder.withReply(cases.onAnyCommand((_, _) -> handler.get()));
     }
 
     /** Returns a builder with the cases of this one followed by those of {@code other}. */

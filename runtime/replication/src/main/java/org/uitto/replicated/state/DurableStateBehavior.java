@@ -41,7 +41,7 @@ public abstract class DurableStateBehavior<Command, State> extends PersistentBeh
 
     @Override
     protected final EventHandler<State, State> eventHandler() {
-        return (state, next) -> next;
+        return (_, next) -> next;
     }
 
     /** Returns the tag that is stored with each state, for queries by tag. The default, an empty string, is none. */

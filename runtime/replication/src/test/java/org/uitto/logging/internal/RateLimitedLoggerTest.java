@@ -47,7 +47,7 @@ class RateLimitedLoggerTest {
     void logsTheFirstLinesAndCountsTheRest() {
         logLines(1000);
         log.info("Something else");
-        scheduled.remove(0).task().run();
+        scheduled.removeFirst().task().run();
 
         assertEquals(
                 List.of(
@@ -65,7 +65,7 @@ class RateLimitedLoggerTest {
             log.info("Group {} has a leader", new GroupId("restless"));
         }
         log.info("Group {} has a leader", new GroupId("orders"));
-        scheduled.remove(0).task().run();
+        scheduled.removeFirst().task().run();
 
         assertEquals(5, lines().size());
         assertEquals(
@@ -88,11 +88,11 @@ class RateLimitedLoggerTest {
     @Test
     void summariesBackOffWhileTheLinesContinue() {
         logLines(5);
-        Duration first = scheduled.get(0).delay();
-        scheduled.remove(0).task().run();
+        Duration first = scheduled.getFirst().delay();
+        scheduled.removeFirst().task().run();
         logLines(5);
 
-        assertEquals(first.multipliedBy(2), scheduled.get(0).delay());
+        assertEquals(first.multipliedBy(2), scheduled.getFirst().delay());
     }
 
     @Test

@@ -51,7 +51,7 @@ final class EmptyRanges {
 
     /** Keeps the part of a range below a new key, because keys usually grow with time. */
     synchronized void onPut(byte[] key) {
-        ends.computeIfPresent(startOfRangeAt(key), (start, end) -> key.clone());
+        ends.computeIfPresent(startOfRangeAt(key), (_, _) -> key.clone());
     }
 
     /** Returns the parts of a range that may have keys, in ascending order. */

@@ -45,9 +45,7 @@ final class RocksCheckpoints {
                 files.delete(folder + "/" + name); // The write-ahead log is empty, and the options are not read.
             } else {
                 saved.add(new StoreFile(
-                        name,
-                        files.size(folder, name),
-                        checksums.computeIfAbsent(name, unknown -> checksum(folder, name))));
+                        name, files.size(folder, name), checksums.computeIfAbsent(name, _ -> checksum(folder, name))));
             }
         }
         files.syncEntries(folder);

@@ -91,7 +91,7 @@ public final class RocksProvider implements StoreProvider {
 
     @Override
     public KeyValueStore create(String group) {
-        return openWorkingCopy(group, empty -> {});
+        return openWorkingCopy(group, _ -> {});
     }
 
     @Override
@@ -227,7 +227,7 @@ public final class RocksProvider implements StoreProvider {
             }
         } catch (IOException e) {
             LOG.warn("Cannot release the lock on {}: {}", directory.path(), e.toString());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -92,7 +92,7 @@ final class RocksPurge {
             if (ranges.isEmpty() || table > previousTable + 1) {
                 ranges.add(new TreeSet<>(ORDER));
             }
-            ranges.get(ranges.size() - 1).add(key);
+            ranges.getLast().add(key);
             previousTable = table;
         }
         return ranges;

@@ -136,7 +136,7 @@ final class RocksView implements StoreView {
 
     @Override
     public void scanKeys(byte[] from, byte[] until, boolean isDescending, Predicate<byte[]> visitor) {
-        scan(from, until, isDescending, (key, value) -> visitor.test(key));
+        scan(from, until, isDescending, (key, _) -> visitor.test(key));
     }
 
     private <T> T read(RocksStore.Operation<T> operation) {

@@ -91,7 +91,7 @@ class ChangedStateClassTest {
 
         @Override
         protected EventHandler<Balance, Long> eventHandler() {
-            return (state, cents) -> balance.apply(cents);
+            return (_, cents) -> balance.apply(cents);
         }
     }
 
@@ -199,7 +199,7 @@ class ChangedStateClassTest {
                                 folder,
                                 Deposit.class.getName(),
                                 release.apply(0).getClass().getName()))));
-        ClusterSharding.get(system).init(Entity.of(KEY, context -> new Account(release)));
+        ClusterSharding.get(system).init(Entity.of(KEY, _ -> new Account(release)));
     }
 
     private static <T> T join(CompletionStage<T> stage) {

@@ -67,8 +67,8 @@ class IncompleteSnapshotTest {
     record NewEvent(String item, String note) implements Event {}
 
     private enum Release {
-        OLD(OldEvent.class, (item, note) -> new OldEvent(item)),
-        OLD_WITH_REMOVED(EventWithoutNote.class, (item, note) -> new EventWithoutNote(item)),
+        OLD(OldEvent.class, (item, _) -> new OldEvent(item)),
+        OLD_WITH_REMOVED(EventWithoutNote.class, (item, _) -> new EventWithoutNote(item)),
         NEW(NewEvent.class, NewEvent::new);
 
         final Class<?> eventClass;
@@ -96,7 +96,7 @@ class IncompleteSnapshotTest {
 
         @Override
         protected CommandHandler<Add, Event, State> commandHandler() {
-            return (state, add) -> Effect()
+            return (_, add) -> Effect()
                     .persist(release.events.apply(add.item(), add.note()))
                     .thenReply(add.replyTo(), State::text);
         }
@@ -229,7 +229,7 @@ class IncompleteSnapshotTest {
                 "notes",
                 ConfigFactory.load(ConfigFactory.parseMap(settings).withFallback(config)));
         systems.put(node, system);
-        ClusterSharding.get(system).init(Entity.of(KEY, context -> new Notes(release)));
+        ClusterSharding.get(system).init(Entity.of(KEY, _ -> new Notes(release)));
     }
 
     private ActorSystem<Void> system(String node) {

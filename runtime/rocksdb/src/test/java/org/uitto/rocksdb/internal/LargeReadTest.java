@@ -59,7 +59,7 @@ class LargeReadTest {
             INVOICE,
             "by-customer",
             1,
-            (id, invoice) -> List.of(
+            (_, invoice) -> List.of(
                     View.row(Key.of(invoice.customer(), invoice.cents()), invoice.cents()),
                     View.row(Key.of("total", invoice.cents()), invoice.cents())));
 
@@ -201,7 +201,7 @@ class LargeReadTest {
             Transactions transactions = transactions(cluster);
 
             IntStream.range(0, 600)
-                    .mapToObj(i -> transactions.read(new DueByName()))
+                    .mapToObj(_ -> transactions.read(new DueByName()))
                     .toList()
                     .forEach(due -> assertEquals(Map.of("Anna", 6L, "Ben", 6L), join(due)));
         }

@@ -110,7 +110,7 @@ abstract class MoveScenarios {
     private static final Unique<Member> EMAIL =
             Unique.of(MEMBER, "email", 1, member -> Optional.of(Key.of(member.email())));
     private static final View<Member, Done> BY_CITY =
-            View.of(MEMBER, "by-city", 1, (id, member) -> List.of(View.row(Key.of(member.city()))));
+            View.of(MEMBER, "by-city", 1, (_, member) -> List.of(View.row(Key.of(member.city()))));
 
     /** Lets the timers of all boxes take effect. */
     private static final AtomicBoolean IS_DUE = new AtomicBoolean();
@@ -153,7 +153,7 @@ abstract class MoveScenarios {
         }
 
         boolean endsWith(String item) {
-            return !all.isEmpty() && all.get(all.size() - 1).equals(item);
+            return !all.isEmpty() && all.getLast().equals(item);
         }
     }
 
@@ -178,7 +178,7 @@ abstract class MoveScenarios {
                     .forAnyState()
                     .onCommand(
                             Add.class,
-                            (state, add) -> Effect()
+                            (_, add) -> Effect()
                                     .persist(new Added(add.item()))
                                     .thenReply(
                                             add.replyTo(), after -> after.all().size())
@@ -190,7 +190,7 @@ abstract class MoveScenarios {
                                     : Effect().persist(new Added(note.item())))
                     .onCommand(
                             Forward.class,
-                            (state, forward) -> Effect()
+                            (_, forward) -> Effect()
                                     .persist(new Added(forward.item()))
                                     .thenSend(other, id, new Note(forward.item()))
                                     .thenReply(
@@ -198,7 +198,7 @@ abstract class MoveScenarios {
                                             after -> after.all().size()))
                     .onCommand(
                             Tick.class,
-                            (state, tick) -> IS_DUE.get()
+                            (_, _) -> IS_DUE.get()
                                     ? Effect().persist(new Added("fired"))
                                     : Effect().none())
                     .onCommand(Get.class, (state, get) -> Effect().reply(get.replyTo(), state))
@@ -655,7 +655,7 @@ abstract class MoveScenarios {
         join(node.<GroupLayout>ask(BOX.group(), replyTo -> new SplitCommand.UpdateSplit<>(move, replyTo), TIMEOUT));
 
         Waiting.waitAtMost(TIMEOUT).until(() -> layout(system).pending().isEmpty());
-        Split ended = layout(system).splits().get(0);
+        Split ended = layout(system).splits().getFirst();
         assertEquals(Split.Phase.CANCELLED, ended.phase());
         String refusal = Objects.requireNonNull(ended.move()).refusal();
         assertTrue(
@@ -855,7 +855,7 @@ abstract class MoveScenarios {
             CompletableFuture<Done> moved = move(system, BOX, place).toCompletableFuture();
             Waiting.waitAtMost(TIMEOUT).pollInterval(Duration.ofMillis(10)).until(() -> {
                 sent.add(String.valueOf(sent.size()));
-                replies.add(submit(Transactions.of(system), system, "anna", sent.get(sent.size() - 1)));
+                replies.add(submit(Transactions.of(system), system, "anna", sent.getLast()));
                 return moved.isDone();
             });
             moved.join();

@@ -148,7 +148,7 @@ class MovedTypeTest {
                     List.of("1"),
                     Waiting.waitAtMost(TIMEOUT)
                             .ignoreExceptions()
-                            .until(() -> read(cluster.system("b"), KEPT, "anna"), texts -> true));
+                            .until(() -> read(cluster.system("b"), KEPT, "anna"), _ -> true));
         }
     }
 

@@ -87,20 +87,20 @@ final class NotebookCluster implements AutoCloseable {
                     .forAnyState()
                     .onCommand(
                             Add.class,
-                            (state, add) -> Effect()
+                            (_, add) -> Effect()
                                     .persist(new Added(add.text()))
                                     .thenReply(
                                             add.replyTo(),
                                             after -> after.texts().size()))
                     .onCommand(
                             Share.class,
-                            (state, share) -> Effect()
+                            (_, share) -> Effect()
                                     .persist(new Added(share.text()))
                                     .thenSend(key(share.type()), id, new Copy(share.text()))
                                     .thenReply(
                                             share.replyTo(),
                                             after -> after.texts().size()))
-                    .onCommand(Copy.class, (state, copy) -> Effect().persist(new Added(copy.text())))
+                    .onCommand(Copy.class, (_, copy) -> Effect().persist(new Added(copy.text())))
                     .onCommand(Read.class, (state, read) -> Effect().reply(read.replyTo(), state))
                     .build();
         }
@@ -140,7 +140,7 @@ final class NotebookCluster implements AutoCloseable {
     }
 
     String address(String node) {
-        return "127.0.0.1:" + ports.computeIfAbsent(node, added -> PortAllocator.next());
+        return "127.0.0.1:" + ports.computeIfAbsent(node, _ -> PortAllocator.next());
     }
 
     /** A node that is no initial member joins through these. */
@@ -189,7 +189,7 @@ final class NotebookCluster implements AutoCloseable {
     ActorSystem<Void> startAll(List<String> types) {
         stopAll();
         members.forEach(node -> start(node, "", types));
-        return system(members.get(0));
+        return system(members.getFirst());
     }
 
     static void init(ActorSystem<?> system, String type) {

@@ -75,7 +75,7 @@ class RecordRollbackTest {
         store = kind;
         deploy(Newer.class, context -> new RecordBehavior<Newer>(context) {}).create("a", new Newer(1, 50));
         if (takesSnapshot) {
-            var operations = Raft.get(systems.get(0)).operations();
+            var operations = Raft.get(systems.getFirst()).operations();
             waitAtMost(TIMEOUT)
                     .until(() -> List.of(Result.TAKEN, Result.NOTHING_NEW)
                             .contains(operations
@@ -87,13 +87,13 @@ class RecordRollbackTest {
 
         var older = deploy(Older.class, context -> new RecordBehavior<Older>(context) {});
 
-        assertRejected("@Removed", () -> older.update("a", account -> new Older(2)));
+        assertRejected("@Removed", () -> older.update("a", _ -> new Older(2)));
         assertEquals(Optional.of(new Older(1)), older.get("a"));
         assertTrue(older.create("b", new Older(1)) && older.delete("b"));
         var newer = deploy(Newer.class, context -> new RecordBehavior<Newer>(context) {});
         assertEquals(Optional.of(new Newer(1, 50)), newer.update("a", account -> account));
         var dropped = deploy(Dropped.class, context -> new RecordBehavior<Dropped>(context) {});
-        assertEquals(Optional.of(new Dropped(2)), dropped.update("a", account -> new Dropped(2)));
+        assertEquals(Optional.of(new Dropped(2)), dropped.update("a", _ -> new Dropped(2)));
     }
 
     @Test
@@ -104,7 +104,7 @@ class RecordRollbackTest {
 
         assertRejected("cents", () -> newer.create("a", new Newer(1, 50)));
         assertTrue(newer.create("a", new Newer(1, 0)));
-        assertRejected("cents", () -> newer.withIdempotencyKey("key").update("a", account -> new Newer(2, 50)));
+        assertRejected("cents", () -> newer.withIdempotencyKey("key").update("a", _ -> new Newer(2, 50)));
         assertEquals(Optional.of(new Newer(2, 0)), newer.update("a", account -> new Newer(account.euros() + 1, 0)));
     }
 
@@ -139,11 +139,11 @@ class RecordRollbackTest {
         BlockingRecords<Dropped> canary =
                 Records.<Dropped>of(client(Dropped.class), key()).blocking();
 
-        assertRejected("[cents]", () -> canary.update("a", account -> new Dropped(4)));
+        assertRejected("[cents]", () -> canary.update("a", _ -> new Dropped(4)));
         assertRejected("[cents]", () -> addTwoOnce(canary));
         assertEquals(Optional.of(new Newer(2, 200)), leader.get("a"));
         assertTrue(canary.create("b", new Dropped(1)));
-        assertEquals(Optional.of(new Dropped(3)), canary.update("b", account -> new Dropped(3)));
+        assertEquals(Optional.of(new Dropped(3)), canary.update("b", _ -> new Dropped(3)));
 
         var announced = deploy(Announced.class, context -> new RecordBehavior<Announced>(context) {});
         BlockingRecords<Dropped> caller =

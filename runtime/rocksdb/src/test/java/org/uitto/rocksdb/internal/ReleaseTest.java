@@ -102,17 +102,17 @@ class ReleaseTest {
     record Retyped(String level, String credit) implements Account {}
 
     private record Release(LongFunction<Account> events, UnaryOperator<Account> handler) {
-        static final Release PLAIN = new Release(credit -> new Plain(1), event -> event);
+        static final Release PLAIN = new Release(_ -> new Plain(1), event -> event);
         static final Release CREDIT = new Release(credit -> new Credit(1, credit), event -> event);
-        static final Release DROPPED = new Release(credit -> new Dropped(1), event -> event);
+        static final Release DROPPED = new Release(_ -> new Dropped(1), event -> event);
         static final Release ANNOUNCED = new Release(credit -> new Announced(1, credit), event -> event);
-        static final Release REPLACED = new Release(credit -> new Replaced(1, ""), event -> event);
-        static final Release UNFILLED = new Release(CREDIT.events, event -> new Credit(2, 0));
-        static final Release FILLED = new Release(credit -> new Filled(1, credit), event -> new Filled(2, 0));
+        static final Release REPLACED = new Release(_ -> new Replaced(1, ""), event -> event);
+        static final Release UNFILLED = new Release(CREDIT.events, _ -> new Credit(2, 0));
+        static final Release FILLED = new Release(credit -> new Filled(1, credit), _ -> new Filled(2, 0));
         static final Release MIGRATING = new Release(FILLED.events, event -> event);
         static final Release MIGRATED = new Release(Migrated::new, event -> event);
-        static final Release RETYPED = new Release(credit -> new Retyped("", ""), event -> event);
-        static final Release FAULTY = new Release(CREDIT.events, event -> {
+        static final Release RETYPED = new Release(_ -> new Retyped("", ""), event -> event);
+        static final Release FAULTY = new Release(CREDIT.events, _ -> {
             throw new IllegalStateException("faulty handler");
         });
     }
@@ -140,7 +140,7 @@ class ReleaseTest {
 
         @Override
         protected EventHandler<Account, Account> eventHandler() {
-            return (state, event) -> release.handler.apply(event);
+            return (_, event) -> release.handler.apply(event);
         }
     }
 

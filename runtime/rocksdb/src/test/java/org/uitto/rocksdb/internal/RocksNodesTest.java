@@ -91,7 +91,7 @@ class RocksNodesTest {
 
         @Override
         protected EventHandler<Blob, Blob> eventHandler() {
-            return (state, blob) -> blob;
+            return (_, blob) -> blob;
         }
     }
 
@@ -185,10 +185,10 @@ class RocksNodesTest {
                                 .log()
                                 .base()
                                 .index()
-                        > full.contents().groups().get(0).last().index());
+                        > full.contents().groups().getFirst().last().index());
         BackupReport next = backup(original, "next", Optional.of(full.file()));
         stopAll();
-        assertEquals(Optional.empty(), next.contents().groups().get(0).after());
+        assertEquals(Optional.empty(), next.contents().groups().getFirst().after());
 
         Restore.to(config("a", "a", "b"), BackupChain.endingWith(next.file()));
         List<ActorSystem<Void>> nodes = List.of(start(config("a", "a", "b")), start(config("b", "a", "b")));
@@ -197,7 +197,7 @@ class RocksNodesTest {
                 .ignoreExceptions()
                 .until(() -> join(Raft.get(nodes.get(1)).operations().status(KEY.group(), address("b"), TIMEOUT))
                                 .appliedIndex()
-                        > next.contents().groups().get(0).last().index());
+                        > next.contents().groups().getFirst().last().index());
         for (ActorSystem<Void> node : nodes) {
             for (int id = 0; id < COUNT; id++) {
                 assertEquals(
@@ -236,7 +236,7 @@ class RocksNodesTest {
     private ActorSystem<Void> start(Config config) {
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "blobs", config);
         systems.add(system);
-        ClusterSharding.get(system).init(Entity.of(KEY, context -> new BlobEntity()));
+        ClusterSharding.get(system).init(Entity.of(KEY, _ -> new BlobEntity()));
         return system;
     }
 
@@ -247,7 +247,7 @@ class RocksNodesTest {
     private Config config(String node, String... members) throws IOException {
         Map<String, String> settings = new HashMap<>();
         for (String member : members) {
-            ports.computeIfAbsent(member, absent -> PortAllocator.next());
+            ports.computeIfAbsent(member, _ -> PortAllocator.next());
             settings.put("uitto.members." + member, address(member));
         }
         settings.put("uitto.node", node);

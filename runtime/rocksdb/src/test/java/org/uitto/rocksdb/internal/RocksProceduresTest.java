@@ -40,7 +40,7 @@ class RocksProceduresTest {
         static final EntityTypeKey<RecordCommand<Link>> KEY = RecordBehavior.typeKey("Link");
         static final Unique<Link> NAME = Unique.of(KEY, "name", 1, link -> Optional.of(Key.of(link.name())));
         static final View<Link, Done> BY_CHAIN =
-                View.of(KEY, "by-chain", 1, (id, link) -> List.of(View.row(Key.of(link.chain()))));
+                View.of(KEY, "by-chain", 1, (_, link) -> List.of(View.row(Key.of(link.chain()))));
     }
 
     /** Each id is known only from the record before it. Returns the number of records. */

@@ -46,7 +46,7 @@ class RocksReclaimerTest {
                 .setTargetFileSizeBase(1 << 20)
                 .build());
         for (int i = 0; i < 2; i++) { // A single table would only be moved.
-            write(number -> true, VALUE_BYTES);
+            write(_ -> true, VALUE_BYTES);
         }
         RocksPurge.compact(db, null, null);
     }

@@ -108,7 +108,7 @@ class RocksSharedLogTest {
 
     private static View<Note, Done> viewOf(String type) {
         return View.of(
-                RecordBehavior.<Note>typeKey(type), "by-text", 1, (id, note) -> List.of(View.row(Key.of(note.text()))));
+                RecordBehavior.<Note>typeKey(type), "by-text", 1, (_, note) -> List.of(View.row(Key.of(note.text()))));
     }
 
     private static void init(ActorSystem<?> system, String type) {

@@ -93,7 +93,7 @@ class RocksStoreTest {
             db.setPerfLevel(PerfLevel.ENABLE_COUNT);
             db.getPerfContext().reset();
             assertEquals(List.of("a5000;", "new"), values(store.view()));
-            store.view().scanDescending(key(0), key(20_000), (key, value) -> true);
+            store.view().scanDescending(key(0), key(20_000), (_, _) -> true);
             return db.getPerfContext().getInternalDeleteSkippedCount();
         });
 
@@ -131,7 +131,7 @@ class RocksStoreTest {
             int until = from + 50 * random.nextInt(30);
             List<Integer> found = new ArrayList<>();
             BiPredicate<byte[], byte[]> visitor =
-                    (key, value) -> found.add(Integer.valueOf(new String(value, ISO_8859_1)));
+                    (_, value) -> found.add(Integer.valueOf(new String(value, ISO_8859_1)));
             if (random.nextBoolean()) {
                 view.scan(key(from), key(until), visitor);
             } else {
@@ -152,7 +152,7 @@ class RocksStoreTest {
         stop();
         start();
 
-        assertTrue(Files.isSameFile(file("g/1", first.get(0)), file("g/2", first.get(0))));
+        assertTrue(Files.isSameFile(file("g/1", first.getFirst()), file("g/2", first.getFirst())));
         for (StoreFile file : second) {
             CRC32C checksum = new CRC32C();
             checksum.update(Files.readAllBytes(file("g/2", file)));
@@ -189,7 +189,7 @@ class RocksStoreTest {
     void aCorruptBlockFailsEveryKindOfReadAndTheNextOpening() throws IOException {
         fill(5000, "value");
         List<StoreFile> files = store.checkpoint("g/1");
-        Path table = file("g/1", files.get(0));
+        Path table = file("g/1", files.getFirst());
         Files.writeString(table, Files.readString(table, ISO_8859_1).replace("value2500;", "VALUE2500;"), ISO_8859_1);
         StoreView view = provider.open("g", "g/1", files).view();
 
@@ -245,7 +245,7 @@ class RocksStoreTest {
         store.checkpoint("g/1");
 
         waitAtMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> assertEquals(List.of(), foundInFiles(erased)));
-        assertEquals("third0;", values(during).get(0));
+        assertEquals("third0;", values(during).getFirst());
         assertEquals("last999;", values(store.view()).get(999));
     }
 
@@ -308,7 +308,7 @@ class RocksStoreTest {
         StoreView view = store.view();
         List<byte[]> seen = new ArrayList<>();
 
-        view.scan(key(0), key(1000), (key, value) -> {
+        view.scan(key(0), key(1000), (_, value) -> {
             view.close();
             store.close();
             return seen.add(value);
@@ -384,7 +384,7 @@ class RocksStoreTest {
 
     private static List<String> values(StoreView view) {
         List<String> values = new ArrayList<>();
-        view.scan(new byte[0], new byte[] {-1}, (key, value) -> values.add(new String(value, ISO_8859_1)));
+        view.scan(new byte[0], new byte[] {-1}, (_, value) -> values.add(new String(value, ISO_8859_1)));
         return values;
     }
 

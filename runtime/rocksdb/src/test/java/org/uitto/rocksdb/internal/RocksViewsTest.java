@@ -56,7 +56,7 @@ class RocksViewsTest {
             KEY,
             "by-name",
             1,
-            (id, name) -> List.of(View.row(Key.of(name.replace("secret", "SECRET")), new Summary(name.length()))));
+            (_, name) -> List.of(View.row(Key.of(name.replace("secret", "SECRET")), new Summary(name.length()))));
 
     record Rename(String name, ActorRef<String> replyTo) implements KryoSerializable {}
 
@@ -72,13 +72,13 @@ class RocksViewsTest {
 
         @Override
         protected CommandHandler<Rename, Renamed, String> commandHandler() {
-            return (name, rename) ->
+            return (_, rename) ->
                     Effect().persist(new Renamed(rename.name())).thenReply(rename.replyTo(), after -> after);
         }
 
         @Override
         protected EventHandler<String, Renamed> eventHandler() {
-            return (name, renamed) -> renamed.name();
+            return (_, renamed) -> renamed.name();
         }
     }
 
@@ -100,8 +100,8 @@ class RocksViewsTest {
         ClusterSharding sharding = startWithRows(0);
         List<String> ids = create(20);
         snapshot();
-        rename(ids.get(0), "z");
-        ids.add(ids.remove(0));
+        rename(ids.getFirst(), "z");
+        ids.add(ids.removeFirst());
 
         assertEquals(ids, idsIn(sharding.query(BY_NAME)));
         assertEquals(
@@ -130,8 +130,8 @@ class RocksViewsTest {
             assertEquals(kept.size(), join(merged.count(TIMEOUT)));
             assertEquals(kept, idsIn(merged));
             assertEquals(kept.subList(550, kept.size()), idsIn(all.until("z").skip(550)));
-            assertEquals(List.of(kept.get(0)), idsIn(all.descending().skip(1_499)));
-            assertEquals(List.of(kept.get(0)), idsIn(merged.descending().skip(kept.size() - 1)));
+            assertEquals(List.of(kept.getFirst()), idsIn(all.descending().skip(1_499)));
+            assertEquals(List.of(kept.getFirst()), idsIn(merged.descending().skip(kept.size() - 1)));
             assertEquals(names, join(all.distinct(2_000, TIMEOUT)));
             Collections.reverse(names);
             assertEquals(names, join(all.descending().distinct(2_000, TIMEOUT)));
@@ -177,18 +177,18 @@ class RocksViewsTest {
         stop();
         CompletableFuture<String> setting = new CompletableFuture<>();
         View<String, Summary> configured =
-                View.of(KEY, "by-name", 1, (id, name) -> List.of(View.row(Key.of(setting.join()), new Summary(0))));
+                View.of(KEY, "by-name", 1, (_, _) -> List.of(View.row(Key.of(setting.join()), new Summary(0))));
 
         try {
             ViewQuery<Summary> query = start(configured).query(configured);
             assertEquals(ids, idsIn(query));
             setting.complete("other");
             waitAtMost(TIMEOUT).untilAsserted(() -> assertEquals(ids, idsIn(query.prefix("other"))));
-            View<String, Summary> unknown = View.of(KEY, "unknown", 1, (id, name) -> List.of());
+            View<String, Summary> unknown = View.of(KEY, "unknown", 1, (_, _) -> List.of());
             CompletionStage<List<Boolean>> recovered = ClusterSharding.get(node())
                     .query(unknown)
                     .source(TIMEOUT)
-                    .map(row -> false)
+                    .map(_ -> false)
                     .recover(ViewUnavailable.class, () -> true)
                     .runWith(Sink.<Boolean>seq(), node());
             assertEquals(List.of(true), join(recovered));
@@ -207,7 +207,7 @@ class RocksViewsTest {
         settings = "pekko.serialization.changed = on";
         CompletableFuture<String> key = new CompletableFuture<>();
         View<String, Summary> changed =
-                View.of(KEY, "by-name", 1, (id, name) -> List.of(View.row(Key.of(key.join()), new Summary(0))));
+                View.of(KEY, "by-name", 1, (_, _) -> List.of(View.row(Key.of(key.join()), new Summary(0))));
 
         try {
             ViewQuery<Summary> query = start(changed).query(changed);
@@ -229,7 +229,7 @@ class RocksViewsTest {
                 KEY,
                 "wide",
                 1,
-                (id, name) -> IntStream.range(0, 30)
+                (_, _) -> IntStream.range(0, 30)
                         .mapToObj(i -> View.row(Key.of(i), i))
                         .toList());
         start(wide);
@@ -245,7 +245,7 @@ class RocksViewsTest {
 
         assertTrue(join(operations.status(KEY.group(), "127.0.0.1:" + port, TIMEOUT))
                 .views()
-                .get(0)
+                .getFirst()
                 .isServed());
     }
 
@@ -256,7 +256,7 @@ class RocksViewsTest {
                 KEY,
                 "fans",
                 1,
-                (id, name) -> IntStream.range(0, Integer.parseInt(name))
+                (_, name) -> IntStream.range(0, Integer.parseInt(name))
                         .mapToObj(i -> View.row(Key.of(i), "fan " + i + ";;"))
                         .toList());
         ViewQuery<String> query = start(fans).query(fans);
@@ -303,7 +303,7 @@ class RocksViewsTest {
     }
 
     private ActorSystem<Void> node() {
-        return systems.get(systems.size() - 1);
+        return systems.getLast();
     }
 
     private ClusterSharding startWithRows(int count) throws IOException {
@@ -326,7 +326,7 @@ class RocksViewsTest {
                 """.formatted(
                                 port, folder, RocksViewsTest.class.getName(), settings)))));
         ClusterSharding sharding = ClusterSharding.get(node());
-        sharding.init(Entity.of(KEY, context -> new Person()).withViews(views));
+        sharding.init(Entity.of(KEY, _ -> new Person()).withViews(views));
         return sharding;
     }
 

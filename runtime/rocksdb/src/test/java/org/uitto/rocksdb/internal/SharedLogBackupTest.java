@@ -180,7 +180,7 @@ class SharedLogBackupTest {
             ActorSystem<Void> system = restored.startAll(ALL);
 
             assertEquals(List.of("suspended"), read(system, OTHER, "anna"));
-            assertEquals("first", read(system, KEPT, "anna").get(0));
+            assertEquals("first", read(system, KEPT, "anna").getFirst());
             Waiting.waitAtMost(TIMEOUT)
                     .untilAsserted(() -> assertEquals(
                             read(system, KEPT, "anna").stream().sorted().toList(),
@@ -290,7 +290,7 @@ class SharedLogBackupTest {
                                             Set.of(new NodeId("a")),
                                             Duration.ofSeconds(2),
                                             TIMEOUT.multipliedBy(2),
-                                            progress -> {})),
+                                            _ -> {})),
                             Done.getInstance()::equals);
             cluster.stop("a");
 

@@ -71,8 +71,8 @@ class SharedLogPurgeTest {
                         () -> join(EntityErasure.of(system).status(key(KEPT), "victim", TIMEOUT))
                                 .outstanding(),
                         all -> all.size() == 1
-                                && all.get(0).node().equals(node)
-                                && all.get(0).reason().contains("does not run entities-Kept"));
+                                && all.getFirst().node().equals(node)
+                                && all.getFirst().reason().contains("does not run entities-Kept"));
     }
 
     private static String refusalOf(CompletionStage<?> stage) {

@@ -200,7 +200,7 @@ public final class S3Store implements ObjectStore {
         try {
             read(name, 0, 1);
             return true;
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return false;
         }
     }
@@ -221,7 +221,7 @@ public final class S3Store implements ObjectStore {
             }
             try {
                 Thread.sleep((timeout.toMillis() / 4) << retry);
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 throw new InterruptedIOException("An upload to " + location + " was interrupted.");
             }
@@ -271,7 +271,7 @@ public final class S3Store implements ObjectStore {
                 if (!isCompleted) {
                     abort(key, upload);
                 }
-            } catch (SdkException e) {
+            } catch (SdkException _) {
                 // Left to deleteIncomplete.
             }
         }
@@ -294,7 +294,7 @@ public final class S3Store implements ObjectStore {
         try {
             client.abortMultipartUpload(
                     request -> request.bucket(bucket).key(key).uploadId(upload));
-        } catch (NoSuchUploadException e) {
+        } catch (NoSuchUploadException _) {
             // It was completed or aborted meanwhile.
         }
     }
@@ -330,7 +330,7 @@ public final class S3Store implements ObjectStore {
                             throw RetryableException.create("the response has ended early", e);
                         }
                     });
-        } catch (NoSuchKeyException e) {
+        } catch (NoSuchKeyException _) {
             throw new NoSuchFileException(location + "/" + name);
         } catch (SdkException e) {
             if (hasStatus(e, RANGE_NOT_SATISFIABLE)) {

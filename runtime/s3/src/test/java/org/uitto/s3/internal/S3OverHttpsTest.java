@@ -91,14 +91,13 @@ class S3OverHttpsTest {
     }
 
     private void fail(String failing, int times, String error) {
-        bucket.script =
-                (operation, request) -> operation.equals(failing) && bucket.count(failing) <= times ? error : "";
+        bucket.script = (operation, _) -> operation.equals(failing) && bucket.count(failing) <= times ? error : "";
     }
 
     @ParameterizedTest
     @CsvSource({"100, 501 NotImplemented", "100, 400 InvalidArgument", TWO_PARTS + ", 501 NotImplemented"})
     void storesAnObjectOnceWithoutConditionalWrites(int bytes, String error) throws IOException {
-        bucket.script = (operation, request) -> request.getRequestHeaders().containsKey("If-None-Match") ? error : "";
+        bucket.script = (_, request) -> request.getRequestHeaders().containsKey("If-None-Match") ? error : "";
 
         byte[] first = upload(bytes, KEYS);
         upload(101, KEYS);
@@ -138,7 +137,7 @@ class S3OverHttpsTest {
     @Test
     void waitsLongerThanTheTimeoutForTheCompletion() throws IOException {
         CountDownLatch secondAttempt = new CountDownLatch(2);
-        bucket.script = (operation, request) -> {
+        bucket.script = (operation, _) -> {
             if (!operation.equals("complete")) {
                 return "";
             }
@@ -151,7 +150,7 @@ class S3OverHttpsTest {
 
     @Test
     void acceptsACompletionWhoseResponseWasLost() throws IOException {
-        bucket.script = (operation, request) -> {
+        bucket.script = (operation, _) -> {
             if (!operation.equals("complete")) {
                 return "";
             }
@@ -164,7 +163,7 @@ class S3OverHttpsTest {
 
     @Test
     void repeatsAnUploadThatTheServerStopsReading() throws IOException {
-        bucket.script = (operation, request) -> {
+        bucket.script = (_, _) -> {
             if (bucket.operations.size() == 1) {
                 new CountDownLatch(1).await(); // Until the bucket is closed.
             }

@@ -38,7 +38,7 @@ final class ScriptedBucket implements AutoCloseable {
     private final Map<String, byte[]> parts = new ConcurrentSkipListMap<>();
 
     final List<String> operations = new CopyOnWriteArrayList<>();
-    volatile Script script = (operation, request) -> "";
+    volatile Script script = (_, _) -> "";
 
     /** Empty until it is stored. */
     volatile byte[] object = {};
@@ -49,7 +49,7 @@ final class ScriptedBucket implements AutoCloseable {
         server.createContext("/", request -> {
             try (request) {
                 serve(request);
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         });

@@ -95,7 +95,7 @@ final class ActionRoute {
                     request.path("action").asText(),
                     request.path("target").asText(),
                     request.path("group").asText());
-        } catch (JsonProcessingException e) {
+        } catch (JsonProcessingException _) {
             return CompletableFuture.failedFuture(new IllegalStateException("The request is not valid JSON."));
         }
     }

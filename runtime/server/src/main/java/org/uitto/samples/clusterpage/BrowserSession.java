@@ -100,7 +100,7 @@ final class BrowserSession {
         if (!events.isEmpty()) {
             ArrayNode list = update.putArray("happenings");
             events.forEach(event -> PageJson.putEvent(list.addObject(), event));
-            sentEventNumber = events.get(events.size() - 1).number();
+            sentEventNumber = events.getLast().number();
         }
     }
 
@@ -119,7 +119,7 @@ final class BrowserSession {
         if (!samples.isEmpty()) {
             ArrayNode list = update.putArray("samples");
             samples.forEach(sample -> PageJson.putSample(list.addObject(), sample));
-            sentSampleMillis = samples.get(samples.size() - 1).atMillis();
+            sentSampleMillis = samples.getLast().atMillis();
         }
         ObjectNode latency = PageJson.object();
         traffic.drainLatenciesTo(latency);

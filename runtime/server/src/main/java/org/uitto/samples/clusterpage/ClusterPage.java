@@ -128,11 +128,11 @@ public final class ClusterPage {
     /** A one-way feed. The page never sends anything, so any incoming message closes the connection. */
     private Flow<Message, Message, NotUsed> flow(Raft raft, String group) {
         Sink<Message, NotUsed> fromBrowser =
-                Flow.of(Message.class).takeWhile(message -> false).to(Sink.ignore());
-        Source<Message, NotUsed> toBrowser = Source.fromMaterializer((materializer, attributes) -> watch(raft, group))
+                Flow.of(Message.class).takeWhile(_ -> false).to(Sink.ignore());
+        Source<Message, NotUsed> toBrowser = Source.fromMaterializer((_, _) -> watch(raft, group))
                 .map(update -> (Message) TextMessage.create(update))
                 .backpressureTimeout(BACKPRESSURE_TIMEOUT)
-                .mapMaterializedValue(ignored -> NotUsed.getInstance());
+                .mapMaterializedValue(_ -> NotUsed.getInstance());
         return Flow.fromSinkAndSourceCoupled(fromBrowser, toBrowser);
     }
 
@@ -140,12 +140,12 @@ public final class ClusterPage {
         BrowserSession session = new BrowserSession(raft, record, group);
         sessions.incrementAndGet();
         return Source.tick(Duration.ZERO, POLL_INTERVAL, NotUsed.getInstance())
-                .map(tick -> session.update(System.nanoTime(), System.currentTimeMillis()))
+                .map(_ -> session.update(System.nanoTime(), System.currentTimeMillis()))
                 .filter(Optional::isPresent)
                 .map(Optional::get)
-                .watchTermination((ticks, done) -> {
+                .watchTermination((_, done) -> {
                     done.whenCompleteAsync(
-                            (ignored, failure) -> {
+                            (_, _) -> {
                                 session.close();
                                 sessions.decrementAndGet();
                             },

@@ -53,7 +53,7 @@ final class Latencies {
         if (peers.size() >= MAX_PEERS && !peers.containsKey(message.peer().value())) {
             return;
         }
-        Peer peer = peers.computeIfAbsent(message.peer().value(), id -> new Peer());
+        Peer peer = peers.computeIfAbsent(message.peer().value(), _ -> new Peer());
         if (message.direction() == Direction.SENT) {
             sent(peer, message, nowNanos);
         } else {

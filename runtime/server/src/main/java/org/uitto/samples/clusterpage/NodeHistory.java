@@ -34,7 +34,7 @@ final class NodeHistory {
     }
 
     private GroupHistory group(GroupId id) {
-        return groups.computeIfAbsent(id.value(), name -> new GroupHistory());
+        return groups.computeIfAbsent(id.value(), _ -> new GroupHistory());
     }
 
     /** Returns this node's status in each of its groups. */

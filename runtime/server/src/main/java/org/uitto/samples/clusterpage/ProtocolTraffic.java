@@ -57,7 +57,7 @@ final class ProtocolTraffic implements Consumer<ProtocolEvent> {
         MessageKind kind =
                 new MessageKind(message.direction(), message.peer().value(), message.type(), message.refused());
         if (counts.size() < MAX_KINDS || counts.containsKey(kind)) {
-            Counts load = counts.computeIfAbsent(kind, added -> new Counts());
+            Counts load = counts.computeIfAbsent(kind, _ -> new Counts());
             load.count++;
             load.entries += message.entryCount();
         }

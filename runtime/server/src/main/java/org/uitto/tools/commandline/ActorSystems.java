@@ -161,7 +161,7 @@ public final class ActorSystems {
         system.terminate();
         try {
             system.getWhenTerminated().toCompletableFuture().get(seconds, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
             return Optional.of(e);

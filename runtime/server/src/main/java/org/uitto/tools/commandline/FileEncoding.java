@@ -35,7 +35,7 @@ final class FileEncoding {
         String bytes;
         try {
             bytes = Files.readString(file, StandardCharsets.ISO_8859_1); // One character for each byte.
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty(); // The parser reports it.
         }
         if (bytes.substring(0, Math.min(bytes.length(), 512)).indexOf(0)
@@ -117,7 +117,7 @@ final class FileEncoding {
         try {
             StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes.getBytes(StandardCharsets.ISO_8859_1)));
             return true;
-        } catch (CharacterCodingException e) {
+        } catch (CharacterCodingException _) {
             return false;
         }
     }

@@ -14,7 +14,7 @@ public final class JavaAgentTracing {
             if (GlobalOpenTelemetry.isSet()) {
                 UittoTracing.bind(system, GlobalOpenTelemetry.get());
             }
-        } catch (NoSuchMethodError e) {
+        } catch (NoSuchMethodError _) {
             // An application that ships the commands chose an older API, as Spring Boot 3.5 does. They run without
             // tracing.
         }

@@ -168,7 +168,7 @@ final class OperatorSettings {
         try (ServerSocket socket = new ServerSocket(
                 port, 1, host.startsWith("<") ? InetAddress.getLocalHost() : InetAddress.getByName(host))) {
             return socket.isBound();
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | IllegalArgumentException _) {
             return false;
         }
     }
@@ -187,7 +187,7 @@ final class OperatorSettings {
                 return local instanceof Inet6Address
                         ? "[" + InetAddress.getByAddress(local.getAddress()).getHostAddress() + "]"
                         : local.getHostAddress();
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // Try the next one. The command reports the nodes that it cannot reach.
             }
         }

@@ -62,12 +62,12 @@ public final class MonitoringRoutes {
             Class.forName("com.fasterxml.jackson.databind.ObjectMapper"); // An optional dependency of the page.
             Route page = concat(WebFiles.redirectRootTo("/cluster/"), clusterPage(system, web));
             routes = concat(routes, new SameOriginFilter(own, web.pages()).around(page));
-        } catch (ClassNotFoundException e) {
+        } catch (ClassNotFoundException _) {
             system.log().warn("The cluster page is not served. Add jackson-databind to the class path.");
         }
         web.exposureWarning(system.settings().config())
                 .ifPresent(warning -> system.log().warn("{}", warning));
-        WebServer.serve(system, own, web.bindHost().orElse(own.host()), routes).whenComplete((binding, failure) -> {
+        WebServer.serve(system, own, web.bindHost().orElse(own.host()), routes).whenComplete((_, failure) -> {
             if (failure != null) {
                 system.log()
                         .warn("/metrics, /ready, /live and the cluster page are not served: {}", failure.getMessage());

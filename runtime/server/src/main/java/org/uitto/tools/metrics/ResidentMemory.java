@@ -19,7 +19,7 @@ public final class ResidentMemory {
                     .filter(line -> line.startsWith("VmRSS:"))
                     .map(line -> Long.parseLong(line.replaceAll("\\D", "")) * 1024)
                     .findFirst();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty(); // The process has just exited.
         }
     }

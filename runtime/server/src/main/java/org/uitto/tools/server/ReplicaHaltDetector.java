@@ -65,7 +65,7 @@ public final class ReplicaHaltDetector {
                                         groups.contains(replica.group().group().value()))
                                 .max(Comparator.comparingInt(replica -> severityOf(replica.group())))
                                 .orElseThrow()),
-                listening.thenCompose(listens -> retryUntilReply(system, probe)));
+                listening.thenCompose(_ -> retryUntilReply(system, probe)));
     }
 
     private static int severityOf(GroupStatus replica) {
@@ -79,7 +79,7 @@ public final class ReplicaHaltDetector {
                         system.getWhenTerminated().toCompletableFuture().isDone()
                                 ? CompletableFuture.failedStage(failure)
                                 : CompletionStageConverter.after(system, RETRY_DELAY)
-                                        .thenCompose(waited -> retryUntilReply(system, probe)));
+                                        .thenCompose(_ -> retryUntilReply(system, probe)));
     }
 
     /** Completes when this node is ready; fails with {@link SettingsRefused} if it never will be. */

@@ -33,10 +33,10 @@ record PemFile(String setting, String path, String text) {
     static PemFile read(String setting, String path) {
         try {
             return new PemFile(setting, path, Files.readString(Path.of(path), ISO_8859_1));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             throw new SettingsRefused(
                     setting + ": there is no file " + Path.of(path).toAbsolutePath() + ".");
-        } catch (AccessDeniedException e) {
+        } catch (AccessDeniedException _) {
             throw new SettingsRefused(setting + ": permission denied: the user that runs this process cannot read "
                     + path + ". Grant read access.");
         } catch (IOException | InvalidPathException e) {

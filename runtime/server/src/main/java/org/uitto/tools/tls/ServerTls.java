@@ -84,7 +84,7 @@ public final class ServerTls<C> {
                         + " is not. TLS needs both cert-file and key-file.");
             }
         }
-        return given.map(name -> new ServerTls<>(settings, root, factory));
+        return given.map(_ -> new ServerTls<>(settings, root, factory));
     }
 
     /**
@@ -159,12 +159,12 @@ public final class ServerTls<C> {
 
     private Loaded<C> load(PemFiles files) {
         List<X509Certificate> chain = files.certificate().certificates();
-        PrivateKey key = files.key().keyOf(chain.get(0));
+        PrivateKey key = files.key().keyOf(chain.getFirst());
         try {
             Optional<TrustManager> clients = files.trustedCa().isPresent()
                     ? Optional.of(trustManager(files.trustedCa().get()))
                     : Optional.empty();
-            return new Loaded<>(files, chain.get(0), factory.create(key, chain, clients));
+            return new Loaded<>(files, chain.getFirst(), factory.create(key, chain, clients));
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             throw new SettingsRefused(root + ": TLS can't be set up with " + files.certificate() + " and " + files.key()
                     + ": " + e.getMessage() + ".");

@@ -47,7 +47,7 @@ public record WebSettings(
     public static WebSettings of(Config config, String node) {
         Map<String, WebAddress> addresses = new TreeMap<>();
         for (Map.Entry<String, ConfigValue> entry : config.getConfig(ADDRESSES).entrySet()) {
-            String id = ConfigUtil.splitPath(entry.getKey()).get(0);
+            String id = ConfigUtil.splitPath(entry.getKey()).getFirst();
             addresses.put(id, address(entry.getValue()));
         }
         if (config.hasPath(PUBLIC_URLS)) {
@@ -78,7 +78,7 @@ public record WebSettings(
                 int port = url.getPort() == WebAddress.defaultPort(url) ? -1 : url.getPort();
                 return new URI(url.getScheme(), null, url.getHost(), port, null, null, null);
             }
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException _) {
             // Reported below.
         }
         throw refusedUrl(

@@ -105,7 +105,7 @@ class ServerTlsTest {
                 "tls.cert-file", folder.resolve("crt").toString(),
                 "tls.key-file", folder.resolve("key").toString(),
                 "tls.trusted-ca-file", "");
-        return ServerTls.of(ConfigFactory.parseMap(settings), "tls", (key, chain, clients) -> chain.get(0))
+        return ServerTls.of(ConfigFactory.parseMap(settings), "tls", (_, chain, _) -> chain.getFirst())
                 .orElseThrow();
     }
 

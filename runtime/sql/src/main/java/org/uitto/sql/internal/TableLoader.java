@@ -73,7 +73,7 @@ final class TableLoader {
         usedShapes.stream()
                 .forEach(shape -> shapesByType
                         .computeIfAbsent(
-                                typeOf(shapes.get(shape), Set.of(Column.JSON, Column.BLOB)), any -> new ArrayList<>())
+                                typeOf(shapes.get(shape), Set.of(Column.JSON, Column.BLOB)), _ -> new ArrayList<>())
                         .add(Integer.toString(shape)));
         for (Map.Entry<String, List<String>> type : shapesByType.entrySet()) {
             execute("INSERT INTO " + identifier(name) + " BY NAME SELECT unnest(json_transform_strict(line, "

@@ -222,12 +222,12 @@ class ColumnTypesTest {
 
         @Override
         protected CommandHandler<SetBalance, Balance, Balance> commandHandler() {
-            return (state, set) -> Effect().persist(set.balance()).thenReply(set.replyTo(), after -> after);
+            return (_, set) -> Effect().persist(set.balance()).thenReply(set.replyTo(), after -> after);
         }
 
         @Override
         protected EventHandler<Balance, Balance> eventHandler() {
-            return (state, balance) -> balance;
+            return (_, balance) -> balance;
         }
 
         @Override
@@ -274,7 +274,7 @@ class ColumnTypesTest {
 
     private String text() {
         return IntStream.range(0, random.nextInt(5))
-                .mapToObj(i -> oneOf("a", "'", "\"", "\\", "\0", "\n", "ä", "😀", "NaN", "null", "\\x41", " ", "{"))
+                .mapToObj(_ -> oneOf("a", "'", "\"", "\\", "\0", "\n", "ä", "😀", "NaN", "null", "\\x41", " ", "{"))
                 .collect(Collectors.joining());
     }
 
@@ -348,7 +348,7 @@ class ColumnTypesTest {
         try (Nodes nodes = start("uitto.entities.groups = 3")) {
             nodes.create(
                     EVERYTHING,
-                    IntStream.range(0, 300).boxed().collect(Collectors.toMap(i -> text() + i, i -> generate())));
+                    IntStream.range(0, 300).boxed().collect(Collectors.toMap(i -> text() + i, _ -> generate())));
             Map<String, Everything> records =
                     nodes.records(EVERYTHING).blocking().all();
 

@@ -32,7 +32,7 @@ class DuckDbTest {
 
     private List<String> column(String query, ResultLimits limits) {
         List<String> cells = new ArrayList<>();
-        database.query(query, false, Optional.of(limits), row -> cells.add(String.valueOf(row.get(0))));
+        database.query(query, false, Optional.of(limits), row -> cells.add(String.valueOf(row.getFirst())));
         return cells;
     }
 

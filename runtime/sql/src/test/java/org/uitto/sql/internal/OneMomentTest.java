@@ -58,7 +58,7 @@ class OneMomentTest {
             CHECKING,
             "by-branch",
             1,
-            (id, account) -> List.of(View.row(Key.of(account.branch(), 1)), View.row(Key.of(account.branch(), 2))));
+            (_, account) -> List.of(View.row(Key.of(account.branch(), 1)), View.row(Key.of(account.branch(), 2))));
 
     /** Its result needs several chunks. */
     record Balances() implements Procedure<List<Account>> {

@@ -90,13 +90,12 @@ public class CommandPathBenchmark {
 
         @Override
         protected CommandHandler<Words.Say, Words.Said, Long> commandHandler() {
-            return (count, say) ->
-                    Effect().persist(new Words.Said(say.word())).thenReply(say.replyTo(), after -> "said");
+            return (_, say) -> Effect().persist(new Words.Said(say.word())).thenReply(say.replyTo(), _ -> "said");
         }
 
         @Override
         protected EventHandler<Long, Words.Said> eventHandler() {
-            return (count, said) -> count + 1;
+            return (count, _) -> count + 1;
         }
     }
 
@@ -106,10 +105,7 @@ public class CommandPathBenchmark {
     private final ValueCodec codec = new ValueCodec(kit.system());
     private final AskHome home = AskHome.of(asker);
     private final CommandPacker packer = new CommandPacker(
-            codec,
-            home,
-            new ProxySettings(BATCH, BATCH, 1 << 20, 1 << 20, 1, LONG, LONG, LONG, LONG),
-            (command, failure) -> {
+            codec, home, new ProxySettings(BATCH, BATCH, 1 << 20, 1 << 20, 1, LONG, LONG, LONG, LONG), (_, failure) -> {
                 throw new AssertionError(failure);
             });
     private final ActorContext<ReplicaInput> context = stubContext();
@@ -140,7 +136,7 @@ public class CommandPathBenchmark {
     private CommandPacker.Packed packBatch() {
         ArrayDeque<PendingCommand> waiting = new ArrayDeque<>();
         for (int i = 0; i < BATCH; i++) {
-            waiting.add(new PendingCommand(command, ReplyHandler.of(command, (failed, reason) -> {}), 0));
+            waiting.add(new PendingCommand(command, ReplyHandler.of(command, (_, _) -> {}), 0));
         }
         return packer.serialized(waiting).orElseThrow();
     }
@@ -196,7 +192,7 @@ public class CommandPathBenchmark {
                                     throw new AssertionError(answers);
                                 },
                                 () -> {},
-                                (to, results, lengthBytes) -> to.tell(results)),
+                                (to, results, _) -> to.tell(results)),
                         () -> TIME_MILLIS,
                         context,
                         new EventAndReplySizeLimits(settings, LargeMessages.get(kit.system())),
@@ -225,8 +221,7 @@ public class CommandPathBenchmark {
     @Benchmark
     @OperationsPerInvocation(BATCH)
     public Object apply() throws CodecException {
-        CommittedState<Words.Said, Long> applied =
-                new CommittedState<>(machine, EntityAddressing.NONE, codec, omission -> {});
+        CommittedState<Words.Said, Long> applied = new CommittedState<>(machine, EntityAddressing.NONE, codec, _ -> {});
         applied.apply(opening, null);
         applied.apply(entries, null);
         return Optional.of(applied.state()).filter(count -> count == BATCH).orElseThrow();

@@ -219,7 +219,7 @@ public final class EntityRun {
             }
             CompletableFuture<Boolean> delay = new CompletableFuture<>();
             world.after(RETRY_DELAY, () -> delay.complete(true));
-            return delay.thenCompose(elapsed -> retry(request));
+            return delay.thenCompose(_ -> retry(request));
         });
     }
 

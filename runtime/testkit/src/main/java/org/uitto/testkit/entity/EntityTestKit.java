@@ -57,7 +57,7 @@ public final class EntityTestKit {
 
     /** Creates a kit for these types, with no faults and the seeds 1 to 20. */
     public static EntityTestKit of(Entity<?, ?>... entities) {
-        return in(system -> List.of(entities));
+        return in(_ -> List.of(entities));
     }
 
     /** Like {@link #of}, for behaviors that need their actor system. */

@@ -113,7 +113,7 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
 
     private static <Command> EntityActor<Command> newActor(ActorSystem<?> system, Queue<Object> mailbox) {
         return new EntityActor<>(
-                system, "test", EntityActor.Home.standalone(system, (own, message) -> mailbox.add(message)));
+                system, "test", EntityActor.Home.standalone(system, (_, message) -> mailbox.add(message)));
     }
 
     /** Runs one command. */
@@ -169,7 +169,7 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
                     outcomes.stream()
                             .flatMap(outcome -> outcome.events().stream())
                             .toList(),
-                    outcomes.get(outcomes.size() - 1).state(),
+                    outcomes.getLast().state(),
                     reply);
         }
     }
@@ -311,7 +311,7 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
             if (hasNoEvents()) {
                 throw new AssertionError("No events");
             }
-            return events().get(0);
+            return events().getFirst();
         }
 
         /** Returns the first event, or throws an {@link AssertionError} if there is none or it has another type. */

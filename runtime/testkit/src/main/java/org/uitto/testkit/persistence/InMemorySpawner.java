@@ -61,16 +61,16 @@ final class InMemorySpawner implements BiFunction<ReplicatedBehavior<?, ?, ?>, A
         InMemoryEntity<Command, ?, ?> entity = new InMemoryEntity<>(
                 behavior,
                 new SerializationVerifier(system, false, serializes, false, false),
-                JOURNALS.apply(system).byId().computeIfAbsent(id, unused -> new InMemoryJournal(null)));
+                JOURNALS.apply(system).byId().computeIfAbsent(id, _ -> new InMemoryJournal(null)));
         return Behaviors.receive(
-                (actor, command) -> {
+                (_, command) -> {
                     InMemoryEntity.Outcome<?, ?> outcome = entity.handle(command);
                     if (outcome.isStopped()) {
                         return Behaviors.stopped();
                     }
                     return outcome.isUnhandled() ? Behaviors.unhandled() : Behaviors.same();
                 },
-                (actor, signal) -> {
+                (_, signal) -> {
                     if (signal instanceof PostStop) {
                         entity.stop();
                         return Behaviors.same();

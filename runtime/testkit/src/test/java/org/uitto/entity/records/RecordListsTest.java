@@ -54,12 +54,12 @@ class RecordListsTest {
     record User(String email, String city, int points) implements KryoSerializable {
         static final EntityTypeKey<RecordCommand<User>> KEY = RecordBehavior.typeKey("User");
         static final View<User, Done> BY_CITY =
-                View.of(KEY, "by-city", 1, (id, user) -> List.of(View.row(Key.of(user.city()))));
+                View.of(KEY, "by-city", 1, (_, user) -> List.of(View.row(Key.of(user.city()))));
         static final View<User, Done> BY_TEXTS = View.of(
                 KEY,
                 "by-texts",
                 1,
-                (id, user) -> List.of(
+                (_, user) -> List.of(
                         View.row(Key.of(user.points(), user.city(), 1)),
                         View.row(Key.of(user.points(), user.email(), 2))));
         static final Unique<User> EMAIL = Unique.of(KEY, "email", 1, user -> Optional.of(Key.of(user.email())));
@@ -79,7 +79,7 @@ class RecordListsTest {
 
         @Override
         protected CommandHandler<Pass, Integer, Integer> commandHandler() {
-            return (count, pass) -> {
+            return (_, pass) -> {
                 if (pass.hops() < 0) {
                     throw new IllegalStateException("No hops are left");
                 }
@@ -87,7 +87,7 @@ class RecordListsTest {
                         .persist(1)
                         .thenSend(KEY, "" + pass.hops(), new Pass(pass.hops() - 1, Optional.empty()));
                 return pass.replyTo().isPresent()
-                        ? effect.thenReply(pass.replyTo().get(), after -> Done.done())
+                        ? effect.thenReply(pass.replyTo().get(), _ -> Done.done())
                         : effect;
             };
         }
@@ -121,7 +121,7 @@ class RecordListsTest {
         sharding.init(Entity.of(User.KEY, context -> new RecordBehavior<User>(context) {})
                 .withViews(User.BY_CITY, User.BY_TEXTS)
                 .withUnique(User.EMAIL));
-        sharding.init(Entity.of(Relay.KEY, context -> new Relay()));
+        sharding.init(Entity.of(Relay.KEY, _ -> new Relay()));
         sharding.init(Sequence.entity());
         records = Records.of(system, User.KEY);
         users = records.blocking();
@@ -182,7 +182,7 @@ class RecordListsTest {
 
     @Test
     void refusesTheViewOfAnotherType() {
-        View<Integer, Done> foreign = View.of(Relay.KEY, "counts", 1, (id, count) -> List.of());
+        View<Integer, Done> foreign = View.of(Relay.KEY, "counts", 1, (_, _) -> List.of());
 
         assertThrows(IllegalArgumentException.class, () -> users.list(sharding.query(foreign)));
     }
@@ -291,7 +291,7 @@ class RecordListsTest {
     @Test
     void concurrentInstancesOfASequenceNeverRepeatANumber() {
         List<Sequence> instances = IntStream.range(0, 3)
-                .mapToObj(i -> Sequence.of(system, "shared"))
+                .mapToObj(_ -> Sequence.of(system, "shared"))
                 .toList();
 
         List<CompletionStage<Long>> numbers = IntStream.range(0, 900)

@@ -120,7 +120,7 @@ class RecordsSimulationTest {
                 KEY,
                 "numbers",
                 1,
-                (id, note) -> IntStream.range(0, 100)
+                (id, _) -> IntStream.range(0, 100)
                         .map(i -> i * IDS.size() + IDS.indexOf(id))
                         .mapToObj(n -> View.row(Key.of(n), n))
                         .toList());
@@ -138,9 +138,9 @@ class RecordsSimulationTest {
                         run.await(run.query(numbers)
                                         .skip(offset)
                                         .page(1, Duration.ofSeconds(5))
-                                        .handle((page, failure) -> Optional.ofNullable(page)))
+                                        .handle((page, _) -> Optional.ofNullable(page)))
                                 .ifPresent(page -> {
-                                    assertEquals(offset, page.rows().get(0).value());
+                                    assertEquals(offset, page.rows().getFirst().value());
                                     answerCount.incrementAndGet();
                                 });
                         run.runFor(Duration.ofMillis(200));
@@ -216,7 +216,7 @@ class RecordsSimulationTest {
     private static CompletionStage<Object> repeat(Call call, Records<Note> notes) {
         Records<Note> once = notes.withIdempotencyKey(call.word);
         return call.send(once)
-                .handle((result, failure) -> once.withTimeout(Duration.ofSeconds(15)))
+                .handle((_, _) -> once.withTimeout(Duration.ofSeconds(15)))
                 .thenCompose(patient -> retry(call, patient));
     }
 

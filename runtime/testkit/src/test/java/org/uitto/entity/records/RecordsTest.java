@@ -72,7 +72,7 @@ class RecordsTest {
     record User(String email, String city, int points) implements KryoSerializable {
         static final EntityTypeKey<RecordCommand<User>> KEY = RecordBehavior.typeKey("User");
         static final View<User, Done> BY_CITY =
-                View.of(KEY, "by-city", 1, (id, user) -> List.of(View.row(Key.of(user.city()))));
+                View.of(KEY, "by-city", 1, (_, user) -> List.of(View.row(Key.of(user.city()))));
         static final Unique<User> EMAIL = Unique.of(KEY, "email", 1, user -> Optional.of(Key.of(user.email())));
 
         User plus(int more) {
@@ -166,10 +166,10 @@ class RecordsTest {
         users.create("rival", new User("rival", "", 0));
 
         assertThrows(DuplicateKey.class, () -> users.create("third", taken));
-        assertThrows(DuplicateKey.class, () -> users.update("rival", user -> taken));
+        assertThrows(DuplicateKey.class, () -> users.update("rival", _ -> taken));
         users.delete("owner");
 
-        assertEquals(Optional.of(taken), users.update("rival", user -> taken));
+        assertEquals(Optional.of(taken), users.update("rival", _ -> taken));
         assertEquals(Optional.empty(), users.find(User.EMAIL, Key.of("rival")));
     }
 
@@ -196,7 +196,7 @@ class RecordsTest {
         AtomicInteger calls = new AtomicInteger();
 
         IntStream.range(0, 50)
-                .mapToObj(i -> shared.update("busy", user -> user.plus(calls.incrementAndGet())))
+                .mapToObj(_ -> shared.update("busy", user -> user.plus(calls.incrementAndGet())))
                 .toList()
                 .forEach(RecordsTest::join);
 
@@ -271,7 +271,7 @@ class RecordsTest {
         Optional<User> first = once.update("checked", user -> new User(user.email(), "Espoo", 1));
 
         for (Throwable refusal : List.of(new IOException("No"), new AssertionError("No"))) {
-            assertEquals(first, once.update("checked", user -> throwUndeclared(refusal)));
+            assertEquals(first, once.update("checked", _ -> throwUndeclared(refusal)));
         }
     }
 
@@ -333,7 +333,7 @@ class RecordsTest {
         users.create(id, new User(id, "", 0));
 
         assertThrows(
-                DuplicateKey.class, () -> keyed("key", "first", hasFingerprint).update(id, user -> taken));
+                DuplicateKey.class, () -> keyed("key", "first", hasFingerprint).update(id, _ -> taken));
         assertThrows(
                 ArithmeticException.class,
                 () -> keyed("key", "second", hasFingerprint).update(id, RecordsTest::refuse));
@@ -490,9 +490,9 @@ class RecordsTest {
 
         for (Executable call : List.<Executable>of(
                 () -> users.create("tracer", new User("traced", "", 0)),
-                () -> users.withTimeout(Duration.ofMillis(1)).await(timeout -> new CompletableFuture<>()),
-                () -> users.await(timeout -> CompletableFuture.failedFuture(shared)),
-                () -> users.await(timeout -> CompletableFuture.failedFuture(other)))) {
+                () -> users.withTimeout(Duration.ofMillis(1)).await(_ -> new CompletableFuture<>()),
+                () -> users.await(_ -> CompletableFuture.failedFuture(shared)),
+                () -> users.await(_ -> CompletableFuture.failedFuture(other)))) {
             StringWriter trace = new StringWriter();
             assertThrows(RuntimeException.class, call).printStackTrace(new PrintWriter(trace));
 
@@ -571,7 +571,7 @@ class RecordsTest {
         assertThrows(IllegalArgumentException.class, () -> withoutItsClass(User.KEY));
         assertThrows(
                 UnknownOutcome.class,
-                () -> users.withTimeout(Duration.ofMillis(1)).await(timeout -> new CompletableFuture<>()));
+                () -> users.withTimeout(Duration.ofMillis(1)).await(_ -> new CompletableFuture<>()));
         assertEquals(
                 Map.of(),
                 users.getAll(
@@ -590,7 +590,8 @@ class RecordsTest {
 
         kit.<Boolean>runCommand(replyTo -> new RecordCommand.Create<>(anna, replyTo));
         assertEquals(anna, kit.restart().state());
-        assertEquals(Key.of("Oulu"), kit.getRows(User.BY_CITY, "anna").get(0).key());
+        assertEquals(
+                Key.of("Oulu"), kit.getRows(User.BY_CITY, "anna").getFirst().key());
         kit.<Boolean>runCommand(RecordCommand.Delete::new);
         assertNull(kit.restart().state());
     }
@@ -620,16 +621,16 @@ class RecordsTest {
         BlockingRecords<Account> accounts = Records.of(system, key).blocking();
         accounts.create("a", new Account(1, 0));
 
-        updateWith(Earlier.class, account -> new Earlier(2));
+        updateWith(Earlier.class, _ -> new Earlier(2));
         updateWith(Migrated.class, account -> account);
-        Rejected refusal = assertThrows(Rejected.class, () -> updateWith(Earlier.class, account -> new Earlier(3)));
+        Rejected refusal = assertThrows(Rejected.class, () -> updateWith(Earlier.class, _ -> new Earlier(3)));
         assertTrue(refusal.toString().contains("[cents]"), refusal::toString);
         assertEquals(Optional.of(new Account(2, 200)), accounts.get("a"));
 
         refusal = assertThrows(Rejected.class, () -> callWith(Earlier.class, older -> older.put("a", new Earlier(3))));
         assertTrue(refusal.toString().contains("[cents]"), refusal::toString);
 
-        refusal = assertThrows(Rejected.class, () -> updateWith(Dropped.class, account -> new Dropped(4)));
+        refusal = assertThrows(Rejected.class, () -> updateWith(Dropped.class, _ -> new Dropped(4)));
         assertTrue(refusal.toString().contains("[cents]"), refusal::toString);
         assertEquals(Optional.of(new Account(2, 200)), accounts.get("a"));
     }

@@ -77,7 +77,7 @@ class LargeClusterSimulationTest {
             }
         });
         cluster.run(WINDOW_SECONDS);
-        cluster.world().network().beforeEach((from, message) -> {});
+        cluster.world().network().beforeEach((_, _) -> {});
         return counts;
     }
 
@@ -190,7 +190,7 @@ class LargeClusterSimulationTest {
         List<String> reasons = cluster.join(cluster.raft(n(4)).operations().readiness(PROBE_TIMEOUT))
                 .reasons();
         assertEquals(1, reasons.size(), reasons::toString);
-        assertTrue(reasons.get(0).startsWith("g0: "), reasons::toString);
+        assertTrue(reasons.getFirst().startsWith("g0: "), reasons::toString);
     }
 
     @Tag("thorough")
@@ -227,8 +227,7 @@ class LargeClusterSimulationTest {
                             .mapToObj(type -> EntityTypeKey.create(Counter.Command.class, "Type" + type))
                             .forEach(key -> new SimulatedEntityType<>(
                                             process.raft(),
-                                            Entity.of(key, context -> new Counter())
-                                                    .withGroups(2))
+                                            Entity.of(key, _ -> new Counter()).withGroups(2))
                                     .host(typeCount)));
         }
         cluster.run(20);
@@ -277,7 +276,7 @@ class LargeClusterSimulationTest {
                         .node(node)
                         .execute(() -> new SimulatedEntityType<>(
                                         cluster.raft(node),
-                                        Entity.of(key, context -> new Counter()).withGroups(16))
+                                        Entity.of(key, _ -> new Counter()).withGroups(16))
                                 .host()));
         cluster.run(15);
 

@@ -54,15 +54,14 @@ class NodeRegistrySimulationTest {
         var voters = cluster.configuration(new GroupId("g0")).voters();
         var coming = new TreeMap<>(Map.of(n(4), SimulatedCluster.addressOf(n(4))));
         List<ReplicaInput> requests = new ArrayList<>();
-        cluster.dropIf(
-                (from, message) -> message instanceof ReplicaInput.ChangeMembers request && requests.add(request));
+        cluster.dropIf((_, message) -> message instanceof ReplicaInput.ChangeMembers request && requests.add(request));
         for (NodeId leaving : List.of(n(1), n(2))) {
             cluster.join(balancing.carryOut(
                     new Move("g0", voters, coming, new TreeSet<>(Set.of(leaving)), Optional.empty()), TIMEOUT));
         }
         assertEquals(2, requests.size());
 
-        GroupId group = cluster.groups.get(0);
+        GroupId group = cluster.groups.getFirst();
         for (ReplicaInput request : requests) {
             cluster.tell(cluster.leaderOf(group).orElseThrow(), group, request);
             cluster.run(5);
@@ -74,7 +73,7 @@ class NodeRegistrySimulationTest {
     /** The settings name only the initial members, so the leader's heartbeats are the only sign of the group. */
     @Test
     void emptyInitialMembersDoNotBootstrapWhileTheLeadersClusterNameIsUnknown() {
-        GroupId group = cluster.groups.get(0);
+        GroupId group = cluster.groups.getFirst();
         replace(1, 4);
         replace(2, 5);
         List<NodeId> initial = cluster.nodes().subList(0, 3);
@@ -92,7 +91,7 @@ class NodeRegistrySimulationTest {
         assertEquals(
                 List.of(0L, 0L, 0L), initial.stream().map(this::lastIndexOn).toList());
 
-        cluster.dropIf((from, message) -> false);
+        cluster.dropIf((_, _) -> false);
         cluster.await(() -> lastIndexOn(n(3)) > 0);
         assertEquals(0, lastIndexOn(n(1)));
     }
@@ -150,7 +149,7 @@ class NodeRegistrySimulationTest {
         cluster.nodes().subList(0, 3).forEach(cluster::start);
         cluster.run(40);
 
-        assertEquals(Optional.empty(), cluster.leaderOf(cluster.groups.get(0)));
+        assertEquals(Optional.empty(), cluster.leaderOf(cluster.groups.getFirst()));
         assertEquals(6, cluster.status().orElseThrow().nodes().size());
     }
 

@@ -142,7 +142,7 @@ class NodeRetirementSimulationTest {
 
         retire(cluster, n(3));
 
-        assertTrue(lines.get(lines.size() - 1).contains("nodes forget n3"), lines::toString);
+        assertTrue(lines.getLast().contains("nodes forget n3"), lines::toString);
         RegistryClient nodes = (RegistryClient) cluster.raft(n(1)).operations().nodes();
         assertTrue(cluster.join(nodes.possibleHolders(TIMEOUT)).contains("n3:1"));
         cluster.start(n(3));

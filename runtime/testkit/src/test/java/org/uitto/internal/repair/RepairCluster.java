@@ -207,7 +207,7 @@ final class RepairCluster extends SimulatedCluster {
     }
 
     Optional<NodesStatus> status() {
-        return raft(up().get(0)).operations().nodes().localStatus();
+        return raft(up().getFirst()).operations().nodes().localStatus();
     }
 
     NodeId coordinator() {
@@ -260,12 +260,12 @@ final class RepairCluster extends SimulatedCluster {
         await(() -> committed.size() == groups.size());
         settings().configure(CLIENT, nodes().subList(0, 3));
         isLoaded = true;
-        startProcess(CLIENT, process -> sendNext(0));
+        startProcess(CLIENT, _ -> sendNext(0));
     }
 
     private void sendNext(int number) {
         if (isLoaded) {
-            var unused = add(groups.get(number % groups.size()), 1).whenComplete((value, failure) -> {
+            var unused = add(groups.get(number % groups.size()), 1).whenComplete((_, failure) -> {
                 if (failure == null) {
                     acknowledgedCount++;
                 } else {

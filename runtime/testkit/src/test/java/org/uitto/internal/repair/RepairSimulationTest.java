@@ -118,7 +118,7 @@ class RepairSimulationTest {
         cluster.world().disks().of(n(2)).failWrites(false);
         cluster.awaitBalanced();
 
-        cluster.startWithHaltedReplica(n(4), cluster.groups.get(0));
+        cluster.startWithHaltedReplica(n(4), cluster.groups.getFirst());
         cluster.run(30);
         assertTrue(cluster.isIn(State.IDLE, ""), cluster.status()::toString);
         assertEquals(0, cluster.replicasOn(n(4)));
@@ -188,12 +188,12 @@ class RepairSimulationTest {
         cluster.settings().initialVersion(ProtocolVersion.THIRD);
         cluster.nodes().subList(0, 3).forEach(cluster::start);
         cluster.startLoad();
-        cluster.world().network().beforeEach((from, message) -> assertFalse(message instanceof RegistryMessage));
+        cluster.world().network().beforeEach((_, message) -> assertFalse(message instanceof RegistryMessage));
         cluster.start(n(4));
         cluster.run(20);
         assertTrue(cluster.isIn(State.STOPPED, "upgrade"));
 
-        cluster.world().network().beforeEach((from, message) -> {});
+        cluster.world().network().beforeEach((_, _) -> {});
         for (GroupId group : cluster.groups) {
             cluster.join(cluster.operator()
                     .changeMembers(group.value(), MembershipChange.NONE.agreeingOn(ProtocolVersion.FOURTH), TIMEOUT));

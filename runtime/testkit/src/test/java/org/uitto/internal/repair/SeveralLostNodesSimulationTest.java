@@ -40,7 +40,7 @@ class SeveralLostNodesSimulationTest {
     }
 
     private static void retire(RepairCluster cluster, NodeId... nodes) {
-        cluster.join(cluster.operator().retireNodes(Set.of(nodes), TIMEOUT, Duration.ofMinutes(5), line -> {}));
+        cluster.join(cluster.operator().retireNodes(Set.of(nodes), TIMEOUT, Duration.ofMinutes(5), _ -> {}));
     }
 
     @Test

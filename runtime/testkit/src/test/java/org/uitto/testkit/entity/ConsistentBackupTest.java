@@ -85,7 +85,7 @@ class ConsistentBackupTest {
                 system,
                 ConfigFactory.parseMap(settings).withFallback(system.settings().config()),
                 BackupChain.endingWith(file)));
-        EntityTypesCluster cluster = new EntityTypesCluster(world, booted, 1, any -> Wallet.TYPES) {
+        EntityTypesCluster cluster = new EntityTypesCluster(world, booted, 1, _ -> Wallet.TYPES) {
             @Override
             protected ReplicaInstrumentation instrument(SimulatedProcess process, GroupId group) {
                 return observe(
@@ -142,7 +142,7 @@ class ConsistentBackupTest {
         List<Path> files = new ArrayList<>();
         Wallet.kit("").replay("1", run -> {
             files.add(backUpUnderLoad(run, Optional.empty(), () -> {}));
-            files.add(backUpUnderLoad(run, Optional.of(files.get(0)), () -> {}));
+            files.add(backUpUnderLoad(run, Optional.of(files.getFirst()), () -> {}));
         });
 
         files.forEach(ConsistentBackupTest::assertBalanced);

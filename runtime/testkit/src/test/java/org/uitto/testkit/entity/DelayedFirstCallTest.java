@@ -60,7 +60,7 @@ class DelayedFirstCallTest {
         check(
                 delay,
                 ReplicationException.DuplicateKey.class,
-                (run, caller) -> caller.transactions
+                (_, caller) -> caller.transactions
                         .withTimeout(TIMEOUT)
                         .withIdempotencyKey("key", "register")
                         .submit(tx -> {
@@ -79,7 +79,7 @@ class DelayedFirstCallTest {
                 (run, caller) -> run.records(Owner.KEY)
                         .withTimeout(TIMEOUT)
                         .withIdempotencyKey("key", "rename")
-                        .update("old", owner -> {
+                        .update("old", _ -> {
                             caller.beforeWrite.run();
                             return WANTED;
                         }));
@@ -112,7 +112,7 @@ class DelayedFirstCallTest {
     @ParameterizedTest
     @EnumSource(mode = EXCLUDE, names = "AFTER_A_SLOW_READ")
     void aProcedureThatThrows(Delay delay) {
-        check(delay, IllegalArgumentException.class, (run, caller) -> {
+        check(delay, IllegalArgumentException.class, (_, caller) -> {
             caller.beforeWrite.run();
             return caller.transactions
                     .withTimeout(TIMEOUT)
@@ -125,7 +125,7 @@ class DelayedFirstCallTest {
 
     private static void check(
             Delay delay, Class<? extends Throwable> refusal, BiFunction<EntityRun, Caller, CompletionStage<?>> call) {
-        EntityTestKit.in(system -> Clinic.entities())
+        EntityTestKit.in(_ -> Clinic.entities())
                 .config(ConfigFactory.parseString("uitto.entities.shared-log = main"))
                 .seeds(1, 1)
                 .check(run -> {
@@ -134,7 +134,7 @@ class DelayedFirstCallTest {
                     run.await(owners.create("holder", WANTED));
                     NodeId leader = run.cluster().leaderOf(LOG).orElseThrow();
                     Raft raft = run.cluster().processOf(leader).orElseThrow().raft();
-                    Caller other = new Caller(Transactions.simulated(raft, (result, limit) -> {}), () -> {});
+                    Caller other = new Caller(Transactions.simulated(raft, (_, _) -> {}), () -> {});
                     SimulatedNetwork network = run.cluster().world().network();
                     // The first write has a valid mark then, so that only the fence of its repeat stops it.
                     run.await(createWithKey(run.transactions(), "first"));

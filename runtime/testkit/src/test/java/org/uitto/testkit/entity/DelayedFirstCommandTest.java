@@ -85,7 +85,7 @@ class DelayedFirstCommandTest {
 
         @Override
         protected EventHandler<Stock, Stock> eventHandler() {
-            return (before, after) -> after;
+            return (_, after) -> after;
         }
     }
 
@@ -162,7 +162,7 @@ class DelayedFirstCommandTest {
 
     @Test
     void aRepeatThatIsDroppedFromTheStashBehindTheFirstCommandHasAnUnknownOutcome() {
-        simulate("none", (run, leader) -> {
+        simulate("none", (run, _) -> {
             change(run, Mode.STASH);
             assertFails(TimeoutException.class, run, orderOnce(run, SHORT));
             CompletionStage<String> repeat = orderOnce(run, LONG);
@@ -204,7 +204,7 @@ class DelayedFirstCommandTest {
     }
 
     private static void simulate(String log, String settings, BiConsumer<EntityRun, NodeId> script) {
-        EntityTestKit.in(system -> List.of(Entity.of(KEY, context -> new Shop())))
+        EntityTestKit.in(_ -> List.of(Entity.of(KEY, _ -> new Shop())))
                 .config(ConfigFactory.parseString(settings + "\nuitto.entities.shared-log = " + log))
                 .replay("1", run -> {
                     change(run, Mode.ACCEPT);

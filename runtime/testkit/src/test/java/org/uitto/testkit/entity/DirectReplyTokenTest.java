@@ -31,7 +31,7 @@ class DirectReplyTokenTest {
 
     private static <T> T onNode(EntityRun run, Supplier<CompletionStage<T>> request) {
         CompletableFuture<CompletionStage<T>> started = new CompletableFuture<>();
-        run.cluster().world().node(run.cluster().nodes().get(0)).execute(() -> started.complete(request.get()));
+        run.cluster().world().node(run.cluster().nodes().getFirst()).execute(() -> started.complete(request.get()));
         return run.await(started.thenCompose(stage -> stage));
     }
 

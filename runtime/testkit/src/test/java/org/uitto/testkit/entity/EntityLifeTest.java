@@ -99,7 +99,7 @@ class EntityLifeTest {
 
     private static List<Integer> randomAmounts(SeededRandom random, Kind kind) {
         return IntStream.range(0, random.below(kind == Kind.DURABLE ? 2 : 4))
-                .mapToObj(i -> random.below(5))
+                .mapToObj(_ -> random.below(5))
                 .toList();
     }
 
@@ -144,7 +144,7 @@ class EntityLifeTest {
                     IDS.forEach(id -> models.put(id, new Model()));
                     for (int round = 0; round < 24; round++) {
                         String id = IDS.get(round % IDS.size());
-                        Model model = models.computeIfAbsent(id, absent -> new Model());
+                        Model model = models.computeIfAbsent(id, _ -> new Model());
                         CompletableFuture<RebuildReport> report = (round % 3 == 0
                                         ? rebuild(run)
                                         : rebuild(run).only(id))

@@ -60,8 +60,7 @@ class EntityTestKitTest {
 
     @Test
     void namesATypeThatIsMissing() {
-        EntityTestKit kit =
-                EntityTestKit.of(Entity.of(KEY, context -> new Wallet())).config(Wallet.CONFIG);
+        EntityTestKit kit = EntityTestKit.of(Entity.of(KEY, _ -> new Wallet())).config(Wallet.CONFIG);
 
         TestKitFailure failure = assertThrows(TestKitFailure.class, () -> kit.replay("1", run -> pay(run, 1)));
         assertTrue(failure.toString().contains("Savings does not run"), failure::toString);

@@ -214,7 +214,7 @@ class IdempotencyKeysTest {
     @Test
     void expiredKeysLeaveTheStateAndOthersStay() {
         Wallet.kit("uitto.idempotency.expire-after = 20 s").replay("1", run -> {
-            NodeId node = run.cluster().nodes().get(0);
+            NodeId node = run.cluster().nodes().getFirst();
             addMany(run, 1);
             long full = snapshotBytes(run, KEY.group(), node);
             restartAll(run);
@@ -276,7 +276,7 @@ class IdempotencyKeysTest {
                         int key = run.random().below(30);
                         IdempotentRef<Command> ref = keysOf(run, "a").apply("" + key);
                         boolean isLate = key % 3 == 0;
-                        replies.computeIfAbsent(key, added -> new ArrayList<>())
+                        replies.computeIfAbsent(key, _ -> new ArrayList<>())
                                 .add(run.retry(() -> isLate ? addThenRun(ref) : add(ref, 1))
                                         .handle((reply, failure) -> {
                                             assertTrue(

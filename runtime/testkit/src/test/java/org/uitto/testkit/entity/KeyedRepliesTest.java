@@ -79,7 +79,7 @@ class KeyedRepliesTest {
                 StatusReply<String> done = StatusReply.success((count.value() + 1) + " ".repeat(job.replyBytes()));
                 StatusReply<String> refusal = StatusReply.error(new Refusal(count.value()));
                 return switch (job.kind()) {
-                    case REPLY -> work.thenReply(job.replyTo(), after -> done);
+                    case REPLY -> work.thenReply(job.replyTo(), _ -> done);
                     case REPLY_LATE -> work.thenRun(() -> job.replyTo().tell(done));
                     case REFUSE -> Effect().reply(job.replyTo(), refusal);
                     case REFUSE_LATE ->
@@ -88,19 +88,19 @@ class KeyedRepliesTest {
                     case NOTHING -> Effect().none();
                     case REFUSE_UNSTASHED ->
                         count.value() == 0 ? Effect().stash() : Effect().reply(job.replyTo(), refusal);
-                    case UNSTASH -> work.thenReply(job.replyTo(), after -> done).thenUnstashAll();
+                    case UNSTASH -> work.thenReply(job.replyTo(), _ -> done).thenUnstashAll();
                 };
             };
         }
 
         @Override
         protected EventHandler<Count, Worked> eventHandler() {
-            return (count, event) -> new Count(count.value() + 1);
+            return (count, _) -> new Count(count.value() + 1);
         }
     }
 
     private static void simulate(Consumer<EntityRun> script) {
-        EntityTestKit.in(system -> List.of(Entity.of(KEY, context -> new Worker())))
+        EntityTestKit.in(_ -> List.of(Entity.of(KEY, _ -> new Worker())))
                 .config(ConfigFactory.parseString("""
                         uitto.pieces.max-bytes = %d
                         uitto.kryo.registrations { "%2$s$Kind" = 7200, "%2$s$Job" = 7201, "%2$s$Worked" = 7202, "%2$s$Count" = 7203 }

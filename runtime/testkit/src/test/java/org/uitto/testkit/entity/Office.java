@@ -122,7 +122,7 @@ final class Office extends ReplicatedBehavior<Office.Command, String, Office.Rec
                 return Effect()
                         .none()
                         .thenSend(EntityTypeKey.create(Command.class, "Absent"), "x", new Fired("x".repeat(1 << 20)))
-                        .thenRun((Records after) -> BROADCASTS.incrementAndGet());
+                        .thenRun((Records _) -> BROADCASTS.incrementAndGet());
             } else if (state.isClosed()
                     || (command instanceof Task task
                             && task.text().equals("after first")
@@ -148,33 +148,30 @@ final class Office extends ReplicatedBehavior<Office.Command, String, Office.Rec
             case "recreate longer" ->
                 Effect().persist(List.of("deleted", "new", "new", "new")).thenReply(order.replyTo(), after -> after);
             case "broadcast" ->
-                recorded.thenRun((Records after) ->
+                recorded.thenRun((Records _) ->
                         scheduler.startTimerWithFixedDelay(new Fired("broadcast"), Duration.ofMillis(200)));
             case "delete too large" -> Effect().persist(List.of("x".repeat(70_000), "deleted"));
             case "stop" -> recorded.thenStop();
             case "schedule" ->
                 recorded.thenRun(
-                        (Records after) -> scheduler.startSingleTimer(new Fired("scheduled"), Duration.ofSeconds(1)));
+                        (Records _) -> scheduler.startSingleTimer(new Fired("scheduled"), Duration.ofSeconds(1)));
             case "schedule two" ->
-                recorded.thenRun((Records after) -> {
+                recorded.thenRun((Records _) -> {
                     scheduler.startSingleTimer(new Fired("first"), Duration.ofSeconds(1));
                     scheduler.startSingleTimer(new Fired("second"), Duration.ofMillis(1_500));
                 });
             case "tick" ->
-                recorded.thenRun((Records after) -> {
+                recorded.thenRun((Records _) -> {
                     scheduler.startTimerAtFixedRate("tick", new Fired("tick"), Duration.ofMillis(100));
                     scheduler.startSingleTimer(new Fired("last"), Duration.ofSeconds(5));
                 });
             case "cancel second" ->
                 Effect()
                         .none()
-                        .thenRun((Records after) -> scheduler.cancel(new Fired("second")))
+                        .thenRun((Records _) -> scheduler.cancel(new Fired("second")))
                         .thenReply(order.replyTo(), after -> after);
             case "passivate" ->
-                Effect()
-                        .none()
-                        .thenRun((Records after) -> passivation.run())
-                        .thenReply(order.replyTo(), after -> after);
+                Effect().none().thenRun((Records _) -> passivation.run()).thenReply(order.replyTo(), after -> after);
             case "forward" -> Effect().none().thenSend(KEY, "other", new Task("forwarded", order.replyTo()));
             default -> recorded;
         };
@@ -188,7 +185,7 @@ final class Office extends ReplicatedBehavior<Office.Command, String, Office.Rec
             case "unhandled and unstash" -> Effect().unhandled().thenUnstashAll();
             case "too large" -> Effect().persist("x".repeat(70_000));
             case "bad reply" ->
-                Effect().persist("bad reply").thenReply(task.replyTo(), after -> {
+                Effect().persist("bad reply").thenReply(task.replyTo(), _ -> {
                     throw new IllegalStateException("Out of ink");
                 });
 

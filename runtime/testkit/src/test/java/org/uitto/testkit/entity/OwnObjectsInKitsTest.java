@@ -60,7 +60,7 @@ class OwnObjectsInKitsTest {
 
         @Override
         public EventHandler<Folder, Uploaded> eventHandler() {
-            return (folder, event) -> {
+            return (folder, _) -> {
                 folder.names.add("file");
                 return folder;
             };
@@ -88,7 +88,7 @@ class OwnObjectsInKitsTest {
             var result = kit.<Uploaded>runCommand(replyTo -> new Upload(data, label, replyTo));
 
             assertEquals(after(count), result.event());
-            assertEquals(after(count), result.sent().get(0).message());
+            assertEquals(after(count), result.sent().getFirst().message());
             assertEquals(after(count + 1), result.reply());
         }
     }
@@ -103,7 +103,7 @@ class OwnObjectsInKitsTest {
             var outcome = kit.handle(folder, upload);
 
             assertEquals(List.of(after(count)), outcome.events());
-            assertEquals(after(count), kit.sentBy(folder, upload).get(0).message());
+            assertEquals(after(count), kit.sentBy(folder, upload).getFirst().message());
             assertEquals(after(count + 1), outcome.reply());
             folder = outcome.state();
         }

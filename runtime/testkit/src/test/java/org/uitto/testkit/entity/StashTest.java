@@ -514,7 +514,7 @@ class StashTest {
             assertEquals(33, Office.BROADCASTS.get());
             // Only an erasure empties the outbox. The first attempt times out while it waits for the delivery.
             var erasure = run.cluster().typeOnRunningNode(KEY).erasure();
-            run.await(erasure.erase(KEY, ID, TIMEOUT).exceptionallyCompose(failure -> erasure.erase(KEY, ID, TIMEOUT)));
+            run.await(erasure.erase(KEY, ID, TIMEOUT).exceptionallyCompose(_ -> erasure.erase(KEY, ID, TIMEOUT)));
         });
     }
 

@@ -153,7 +153,7 @@ final class Tally {
 
         @Override
         public CommandHandler<Add, Added, State> commandHandler() {
-            return (state, add) -> {
+            return (_, add) -> {
                 if (add.amounts().contains(RESERVE) && lastSequenceNumber() > 0) {
                     return Effect().stash();
                 }
@@ -201,7 +201,7 @@ final class Tally {
         @Override
         public SignalHandler<State> signalHandler() {
             return newSignalHandlerBuilder()
-                    .onSignal(RecoveryCompleted.instance(), state -> started.add(id))
+                    .onSignal(RecoveryCompleted.instance(), _ -> started.add(id))
                     .build();
         }
     }
@@ -226,7 +226,7 @@ final class Tally {
         protected org.uitto.replicated.state.CommandHandler<Add, State> commandHandler() {
             return (state, add) -> (add.amounts().isEmpty()
                             ? Effect().none()
-                            : Effect().persist(after(state, add.amounts().get(0))))
+                            : Effect().persist(after(state, add.amounts().getFirst())))
                     .thenReply(add.replyTo(), after -> new Seen(after.value(), lastSequenceNumber()));
         }
 

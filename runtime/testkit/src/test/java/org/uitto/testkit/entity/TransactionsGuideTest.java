@@ -108,7 +108,7 @@ class TransactionsGuideTest {
         List<Entity<?, ?>> types = new ArrayList<>(Clinic.entities());
         types.add(Entity.of(Counter.KEY, context -> new RecordBehavior<Counter>(context) {}));
         types.add(Entity.of(Invoice.KEY, context -> new RecordBehavior<Invoice>(context) {}));
-        return EntityTestKit.in(system -> types)
+        return EntityTestKit.in(_ -> types)
                 .config(ConfigFactory.parseString("uitto.entities.shared-log = main\n" + settings))
                 .seeds(1, 1);
     }

@@ -57,7 +57,7 @@ class TransactionsInKitTest {
     private static final GroupId LOG = new GroupId("shared-main");
 
     private static EntityTestKit kit(String settings) {
-        return EntityTestKit.in(system -> Clinic.entities())
+        return EntityTestKit.in(_ -> Clinic.entities())
                 .config(ConfigFactory.parseString("uitto.entities.shared-log = main\n" + settings))
                 .seeds(1, 1);
     }
@@ -98,7 +98,7 @@ class TransactionsInKitTest {
                         int amount = (int) run.random().between(1, 60);
                         Transactions keyed = run.transactions().withIdempotencyKey("transfer-" + i, "transfer");
                         transfers.add(run.retry(() -> transfer(keyed, accountOf(run, from), accountOf(run, to), amount))
-                                .handle((reply, failure) -> {
+                                .handle((_, failure) -> {
                                     expected[from] -= failure == null ? amount : 0;
                                     expected[to] += failure == null ? amount : 0;
                                     return failure == null
@@ -151,7 +151,7 @@ class TransactionsInKitTest {
             assertEquals(
                     Set.of(Key.of("nobody")),
                     run.rows(Pet.BY_OWNER).stream()
-                            .map(row -> Key.of(row.key().parts().get(0)))
+                            .map(row -> Key.of(row.key().parts().getFirst()))
                             .collect(Collectors.toSet()));
         });
     }

@@ -41,7 +41,7 @@ class UniqueKeysInTestKitsTest {
     private static final Unique<String> NAME = Unique.of(KEY, "name", 1, name -> Optional.of(Key.of(name)));
     private static final Entity<Rename, ?> TYPE = Entity.of(
                     KEY,
-                    context -> Behaviors.<Rename>setup(
+                    _ -> Behaviors.<Rename>setup(
                             actor -> new Name(actor.getSystem().ignoreRef())))
             .withUnique(NAME);
 
@@ -76,7 +76,7 @@ class UniqueKeysInTestKitsTest {
 
         @Override
         protected EventHandler<String, String> eventHandler() {
-            return (before, after) -> after;
+            return (_, after) -> after;
         }
 
         @Override
@@ -126,7 +126,7 @@ class UniqueKeysInTestKitsTest {
     void theHostBehaviorIsLinearizable() {
         ReplicatedTestKit.<EntityCommand<Rename>, EntityEvent, Entities>in(
                         "names",
-                        system -> Entity.of(KEY, context -> new Name(system.ignoreRef()))
+                        system -> Entity.of(KEY, _ -> new Name(system.ignoreRef()))
                                 .withUnique(NAME)
                                 .hostBehavior(system))
                 .clients(2)

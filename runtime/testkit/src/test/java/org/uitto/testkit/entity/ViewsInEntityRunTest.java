@@ -25,11 +25,8 @@ class ViewsInEntityRunTest {
     private static final EntityTypeKey<Push> KEY = EntityTypeKey.create(Push.class, "Stack");
 
     /** Changes the state that it gets. */
-    private static final View<Items, Done> TOP = View.of(
-            KEY,
-            "top",
-            1,
-            (id, items) -> List.of(View.row(Key.of(items.all.remove(/* index */ items.all.size() - 1)))));
+    private static final View<Items, Done> TOP =
+            View.of(KEY, "top", 1, (_, items) -> List.of(View.row(Key.of(items.all.removeLast()))));
 
     private static final View<Items, Integer> SIZE =
             View.of(KEY, "size", 1, (id, items) -> List.of(View.row(Key.of(id), items.all.size())));
@@ -46,7 +43,7 @@ class ViewsInEntityRunTest {
 
         @Override
         protected CommandHandler<Push, Integer, Items> commandHandler() {
-            return (items, push) -> Effect().persist(push.item).thenReply(push.replyTo, after -> after.all.size());
+            return (_, push) -> Effect().persist(push.item).thenReply(push.replyTo, after -> after.all.size());
         }
 
         @Override
@@ -59,7 +56,7 @@ class ViewsInEntityRunTest {
     }
 
     private static EntityTestKit kit() {
-        return EntityTestKit.of(Entity.of(KEY, context -> new Stack()).withViews(TOP, SIZE));
+        return EntityTestKit.of(Entity.of(KEY, _ -> new Stack()).withViews(TOP, SIZE));
     }
 
     private static void pushAndCheck(EntityRun run) {

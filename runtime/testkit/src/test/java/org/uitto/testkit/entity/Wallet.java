@@ -25,7 +25,7 @@ final class Wallet extends ReplicatedBehavior<Wallet.Command, Wallet.Changed, Wa
     }
     """);
     static final List<Entity<?, ?>> TYPES =
-            List.of(Entity.of(KEY, context -> new Wallet()), Entity.of(SAVINGS, context -> new Wallet()));
+            List.of(Entity.of(KEY, _ -> new Wallet()), Entity.of(SAVINGS, _ -> new Wallet()));
     static final long REFUSED = -1;
 
     sealed interface Command extends KryoSerializable {}
@@ -48,7 +48,7 @@ final class Wallet extends ReplicatedBehavior<Wallet.Command, Wallet.Changed, Wa
     record State(long balance, boolean isLocked) implements KryoSerializable {}
 
     static EntityTestKit kit(String settings) {
-        return EntityTestKit.in(system -> TYPES)
+        return EntityTestKit.in(_ -> TYPES)
                 .config(ConfigFactory.parseString(settings).withFallback(CONFIG))
                 .seeds(1, 1);
     }
@@ -76,7 +76,7 @@ final class Wallet extends ReplicatedBehavior<Wallet.Command, Wallet.Changed, Wa
                 .onCommand(Get.class, (state, get) -> Effect().reply(get.replyTo(), state.balance()))
                 .onCommand(
                         Lock.class,
-                        (state, lock) -> Effect()
+                        (_, lock) -> Effect()
                                 .persist(new Changed(0, lock.isLocked()))
                                 .thenReply(lock.replyTo(), State::balance)
                                 .thenUnstashAll())

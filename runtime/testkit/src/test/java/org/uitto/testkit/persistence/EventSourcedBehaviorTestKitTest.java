@@ -143,7 +143,7 @@ class EventSourcedBehaviorTestKitTest {
                                         .thenRun(() -> context.pipeToSelf(
                                                 new CompletableFuture<String>()
                                                         .completeOnTimeout("special", 20, TimeUnit.MILLISECONDS),
-                                                (dish, failure) -> new Order(List.of(dish), order.replyTo())))
+                                                (dish, _) -> new Order(List.of(dish), order.replyTo())))
                                 : others.apply(state, command);
             }
         });
@@ -285,8 +285,8 @@ class EventSourcedBehaviorTestKitTest {
 
         @Override
         public CommandHandler<Rename, Name> commandHandler() {
-            return (state, rename) ->
-                    Effect().persist(new Name(rename.name())).thenReply(rename.replyTo(), name -> lastSequenceNumber());
+            return (_, rename) ->
+                    Effect().persist(new Name(rename.name())).thenReply(rename.replyTo(), _ -> lastSequenceNumber());
         }
     }
 

@@ -90,12 +90,12 @@ class Tab extends EventSourcedBehavior<Tab.Command, Tab.Event, Tab.State> implem
                     return Effect().none();
                 })
                 .onCommand(Persist.class, command -> Effect().persist(command.event()))
-                .onCommand(Pay.class, pay -> Effect().persist(new Paid()))
+                .onCommand(Pay.class, _ -> Effect().persist(new Paid()))
                 .onCommand(
                         AskForReceipt.class,
-                        ask -> Effect().persist(new Ordered("receipt")).thenReply(ask.replyTo(), state -> new Thread()))
-                .onCommand(Leave.class, leave -> Effect().stop())
-                .onAnyCommand(command -> Effect().unhandled());
+                        ask -> Effect().persist(new Ordered("receipt")).thenReply(ask.replyTo(), _ -> new Thread()))
+                .onCommand(Leave.class, _ -> Effect().stop())
+                .onAnyCommand(_ -> Effect().unhandled());
     }
 
     @Override

@@ -198,7 +198,7 @@ class ArticlesController {
 
     private Map<String, Shown> single(Article article, Optional<User> viewer) {
         Listed one = listed(new Storage.Page(List.of(article), 1), viewer);
-        return Map.of("article", one.articles().get(0));
+        return Map.of("article", one.articles().getFirst());
     }
 
     private Listed listed(Storage.Page page, Optional<User> viewer) {

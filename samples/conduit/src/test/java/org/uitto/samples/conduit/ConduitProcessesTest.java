@@ -41,7 +41,7 @@ class ConduitProcessesTest {
     private Path folder = Path.of("");
 
     private final List<Client> clients =
-            NODES.stream().map(id -> new Client(LoopbackPorts.one(), "")).toList();
+            NODES.stream().map(_ -> new Client(LoopbackPorts.one(), "")).toList();
     private final String members =
             NODES.stream().map(id -> id + "=127.0.0.1:" + LoopbackPorts.one()).collect(Collectors.joining(","));
     private final Map<Integer, Process> processes = new HashMap<>();

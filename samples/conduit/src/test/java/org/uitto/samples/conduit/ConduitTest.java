@@ -170,9 +170,9 @@ class ConduitTest {
                 String comment = "POST " + path + "/comments {'comment':{'body':'Text'}}";
                 bert.send(comment).expect(200);
                 var racers = IntStream.range(0, 4)
-                        .mapToObj(racer -> CompletableFuture.supplyAsync(
+                        .mapToObj(_ -> CompletableFuture.supplyAsync(
                                 () -> IntStream.range(0, 3)
-                                        .mapToObj(i -> bert.send(comment).status())
+                                        .mapToObj(_ -> bert.send(comment).status())
                                         .toList(),
                                 threads))
                         .toList();

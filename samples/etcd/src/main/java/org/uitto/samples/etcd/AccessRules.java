@@ -91,7 +91,7 @@ final class AccessRules {
         if (request instanceof RangeRequest range) {
             access.checkRead(range.getKey(), range.getRangeEnd());
         } else if (request instanceof TxnRequest txn) {
-            access.check(txn, lease -> List.of()); // The store checks the leases of puts.
+            access.check(txn, _ -> List.of()); // The store checks the leases of puts.
         } else if (request instanceof LeaseTimeToLiveRequest lease) {
             access.checkUser();
             if (lease.getKeys()) {

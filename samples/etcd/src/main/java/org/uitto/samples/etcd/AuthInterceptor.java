@@ -43,7 +43,7 @@ final class AuthInterceptor implements ServerInterceptor {
                 usesCertificateNames ? call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION) : null);
         ServerCallHandler<Q, R> checked = AccessRules.isUnchecked(call.getMethodDescriptor())
                 ? next
-                : (same, sameHeaders) -> new CheckedCall<>(call, caller).start(next, headers);
+                : (_, _) -> new CheckedCall<>(call, caller).start(next, headers);
         return Contexts.interceptCall(caller.inContext(), call, headers, checked);
     }
 

@@ -60,7 +60,7 @@ final class AuthService implements BindableService {
         ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(AuthGrpc.SERVICE_NAME);
         List.of(
                         unary(AuthGrpc.getAuthenticateMethod(), this::authenticate),
-                        query(AuthProtocol.STATUS, (request, auth) -> AuthProtocol.status(auth)),
+                        query(AuthProtocol.STATUS, (_, auth) -> AuthProtocol.status(auth)),
                         query(
                                 AuthGrpc.getUserGetMethod(),
                                 (request, auth) -> AuthUserGetResponse.newBuilder()
@@ -69,13 +69,13 @@ final class AuthService implements BindableService {
                                         .build()),
                         query(
                                 AuthGrpc.getUserListMethod(),
-                                (request, auth) -> AuthUserListResponse.newBuilder()
+                                (_, auth) -> AuthUserListResponse.newBuilder()
                                         .addAllUsers(auth.users().keySet())
                                         .build()),
                         query(AuthGrpc.getRoleGetMethod(), AuthService::role),
                         query(
                                 AuthGrpc.getRoleListMethod(),
-                                (request, auth) -> AuthRoleListResponse.newBuilder()
+                                (_, auth) -> AuthRoleListResponse.newBuilder()
                                         .addAllRoles(auth.roles().keySet())
                                         .build()))
                 .forEach(service::addMethod);
@@ -85,10 +85,8 @@ final class AuthService implements BindableService {
 
     private List<ServerMethodDefinition<?, ?>> changes() {
         return List.of(
-                change(
-                        AuthGrpc.getAuthEnableMethod(),
-                        request -> AuthChange.ofSecret(Kind.ENABLE, "", Tokens.newKey())),
-                change(AuthGrpc.getAuthDisableMethod(), request -> AuthChange.of(Kind.DISABLE, "", "")),
+                change(AuthGrpc.getAuthEnableMethod(), _ -> AuthChange.ofSecret(Kind.ENABLE, "", Tokens.newKey())),
+                change(AuthGrpc.getAuthDisableMethod(), _ -> AuthChange.of(Kind.DISABLE, "", "")),
                 changeAsync(
                         AuthProtocol.USER_ADD,
                         request -> AuthProtocol.hasNoPassword(request)
@@ -174,7 +172,7 @@ final class AuthService implements BindableService {
         try {
             return CompletableFuture.completedStage(AuthChange.ofSecret(
                     kind, user, ByteString.copyFrom(Base64.getDecoder().decode(hashed))));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw AuthError.NO_PASSWORD_USER.denial();
         }
     }
@@ -205,7 +203,7 @@ final class AuthService implements BindableService {
                     } else if (change.applyTo(state.auth()).equals(state.auth())) {
                         return CompletableFuture.completedStage(state.revision());
                     } else if (upgradesOnDemand) {
-                        return node.upgrade().thenCompose(upgraded -> send(caller, change));
+                        return node.upgrade().thenCompose(_ -> send(caller, change));
                     }
                     throw EtcdError.NOT_UPGRADED.refusal();
                 }));
@@ -215,7 +213,7 @@ final class AuthService implements BindableService {
         return node.execute(
                         caller, RevisionedStore.Done.class, replyTo -> new RevisionedStore.ChangeAuth(change, replyTo))
                 // Lets serializable reads on this node see the change. It has taken effect even if this read fails.
-                .thenCompose(done -> node.readLinearizable().handle((after, failure) -> done.revision()));
+                .thenCompose(done -> node.readLinearizable().handle((_, _) -> done.revision()));
     }
 
     private <Q, R extends Message> ServerMethodDefinition<Q, R> query(

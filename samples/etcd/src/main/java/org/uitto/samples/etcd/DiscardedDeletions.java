@@ -79,7 +79,7 @@ record DiscardedDeletions(long firstRevision, List<Prefix> prefixes, boolean isR
             int length = next.bytes().size();
             long revision = next.revision();
             if (shared[i] >= threshold) {
-                Prefix last = merged.remove(merged.size() - 1);
+                Prefix last = merged.removeLast();
                 length = Math.min(shared[i], last.bytes().size());
                 revision = Math.max(revision, last.revision());
             }

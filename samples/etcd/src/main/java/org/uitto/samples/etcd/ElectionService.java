@@ -64,7 +64,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         return key.getValue().equals(value)
                 ? CompletableFuture.completedFuture(place)
                 : proclaim(caller, key.getKey(), key.getCreateRevision(), key.getLease(), value)
-                        .thenApply(ignored -> place);
+                        .thenApply(_ -> place);
     }
 
     private CompletionStage<TxnResponse> proclaim(
@@ -152,7 +152,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         private final ByteString name;
         private final ServerCallStreamObserver<LeaderResponse> call;
         private final SynchronizationContext serial =
-                new SynchronizationContext((thread, failure) -> GrpcReplies.failure(failure));
+                new SynchronizationContext((_, failure) -> GrpcReplies.failure(failure));
         private Optional<com.ibm.etcd.api.KeyValue> lastSent = Optional.empty();
         private long nextRevision = Long.MAX_VALUE; // Until the start revision is known.
 

@@ -87,7 +87,7 @@ final class EtcdNode {
         this.store = raft.start(
                 ReplicatedActor.of(RevisionedStore.NAME, () -> new RevisionedStore(limits, local, environment)));
         this.caughtUp = retry(
-                () -> readLinearizable().thenCompose(state -> queryStatus().thenApply(seen -> state)), () -> false);
+                () -> readLinearizable().thenCompose(state -> queryStatus().thenApply(_ -> state)), () -> false);
     }
 
     /** Retries {@code read} until it succeeds, {@code isCancelled} returns true, or the node stops. */
@@ -99,7 +99,7 @@ final class EtcdNode {
                                         .isDone()
                         ? CompletableFuture.failedStage(failure)
                         : CompletionStageConverter.after(system, RETRY_PAUSE)
-                                .thenCompose(waited -> retry(read, isCancelled)));
+                                .thenCompose(_ -> retry(read, isCancelled)));
     }
 
     /** Completes once this node has everything that was committed when it started. It serves no reads before that. */
@@ -133,9 +133,7 @@ final class EtcdNode {
         return raft.operations().statuses(REQUEST_TIMEOUT).thenApply(all -> {
             ReplicaStatus own = storeIn(all);
             group = Optional.of(own.group());
-            own.group()
-                    .leader()
-                    .ifPresent(leader -> counters.leaderSeen(own.group().term()));
+            own.group().leader().ifPresent(_ -> counters.leaderSeen(own.group().term()));
             return own;
         });
     }
@@ -245,7 +243,7 @@ final class EtcdNode {
      * client.
      */
     CompletionStage<Store> readSerializable() {
-        return withTimeout(caughtUp.toCompletableFuture().copy()).thenCompose(ignored -> {
+        return withTimeout(caughtUp.toCompletableFuture().copy()).thenCompose(_ -> {
             long revision = returnedRevision.get();
             return withTimeout(local.when(
                     state -> state.revision() >= revision && !state.imported().isInProgress()));
@@ -314,7 +312,7 @@ final class EtcdNode {
                                 store, command::apply, REQUEST_TIMEOUT, system.scheduler())),
                         handoff.toStore())
                 .thenCompose(Function.identity())
-                .whenComplete((reply, failure) -> counters.proposalFinished(startNanos, failure != null));
+                .whenComplete((_, failure) -> counters.proposalFinished(startNanos, failure != null));
         return checkReply(sent, handoff.back()).thenApply(expected::cast);
     }
 

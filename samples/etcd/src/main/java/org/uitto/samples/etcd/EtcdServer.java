@@ -179,7 +179,7 @@ final class EtcdServer {
     private static void stopOnShutdown(ActorSystem<?> system, Server server, PortUnificationHandler negotiator) {
         CoordinatedShutdown.get(system).addTask(CoordinatedShutdown.PhaseServiceUnbind(), "etcd-api", () -> {
             server.shutdown();
-            return negotiator.disconnectAll().handle((closed, failure) -> {
+            return negotiator.disconnectAll().handle((_, _) -> {
                 server.shutdownNow();
                 return Done.getInstance();
             });

@@ -64,7 +64,7 @@ final class HttpEndpoints {
                 Optional.of(
                         health(query.getOrDefault("serializable", List.of()).contains("true") ? local : linearizable));
             case "/metrics" ->
-                Optional.of(node.queryStatus().handleAsync((replica, failure) -> metrics(replica), node.executor()));
+                Optional.of(node.queryStatus().handleAsync((replica, _) -> metrics(replica), node.executor()));
             default -> checksAt(path).map(checks -> probe(checks, query));
         };
     }
@@ -132,7 +132,7 @@ final class HttpEndpoints {
     private CompletionStage<Optional<String>> checkLinearizableRead() {
         if (node.group().filter(group -> group.leader().isEmpty()).isEmpty()) {
             return node.readLinearizable()
-                    .handle((state, failure) -> Optional.ofNullable(failure)
+                    .handle((_, failure) -> Optional.ofNullable(failure)
                             .map(cause -> "RANGE ERROR:"
                                     + GrpcReplies.failure(cause).getStatus().getDescription()));
         }

@@ -52,7 +52,7 @@ final class ImportApplier {
                 case ImportBatch.END -> next.leases = Lease.withKeysOf(next.history.latest(), next.leases);
                 default -> next.auth = AuthBuckets.apply(next.auth, batch);
             }
-        } catch (InvalidProtocolBufferException e) {
+        } catch (InvalidProtocolBufferException _) {
             throw corrupt("an entry of bucket " + batch.bucket() + " cannot be decoded");
         }
         return new Store(
@@ -90,7 +90,7 @@ final class ImportApplier {
             } else if (change.getModRevision() != revision || change.getVersion() <= 0) {
                 throw corrupt("a key of revision " + revision + " has an invalid revision or version");
             }
-            if (!ofOneRevision.isEmpty() && ofOneRevision.get(0).getModRevision() != revision) {
+            if (!ofOneRevision.isEmpty() && ofOneRevision.getFirst().getModRevision() != revision) {
                 addRevision(ofOneRevision);
                 ofOneRevision.clear();
             }
@@ -103,7 +103,7 @@ final class ImportApplier {
 
     /** Changes before the compaction revision only build its keys. A large revision continues in the next batch. */
     private void addRevision(List<KeyValue> changes) {
-        long number = changes.get(0).getModRevision();
+        long number = changes.getFirst().getModRevision();
         Revision latest = history.latest();
         Revision next = latest.after(changes);
         if (number == next.number()) {
@@ -146,7 +146,7 @@ final class ImportApplier {
 
     private static long number(UnknownFieldSet fields, int field) {
         List<Long> values = fields.getField(field).getVarintList();
-        return values.isEmpty() ? 0 : values.get(values.size() - 1);
+        return values.isEmpty() ? 0 : values.getLast();
     }
 
     private static long revisionOf(ByteString encoded) {

@@ -188,7 +188,7 @@ final class JsonGateway extends SimpleChannelInboundHandler<Request> {
             decoder.path();
             decoder.parameters();
             return Optional.of(decoder);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }
@@ -220,7 +220,7 @@ final class JsonGateway extends SimpleChannelInboundHandler<Request> {
     /** A response in HTTP/1.0 closes the connection. */
     private void respond(ChannelHandlerContext client, HttpRequest head, FullHttpResponse response) {
         client.writeAndFlush(response.setProtocolVersion(head.protocolVersion()))
-                .addListener(written -> onResponseWritten(client));
+                .addListener(_ -> onResponseWritten(client));
     }
 
     private void refuseAsTooLarge(ChannelHandlerContext client, HttpRequest head, long bytes) {

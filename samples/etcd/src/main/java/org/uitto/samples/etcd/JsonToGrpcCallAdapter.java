@@ -107,7 +107,7 @@ final class JsonToGrpcCallAdapter<Q, R> extends ServerCall<Q, R> {
 
     private void send(ByteBuf line) {
         startResponse();
-        client.writeAndFlush(new DefaultHttpContent(line)).addListener(written -> serial.execute(service::onReady));
+        client.writeAndFlush(new DefaultHttpContent(line)).addListener(_ -> serial.execute(service::onReady));
     }
 
     private void startResponse() {
@@ -138,7 +138,7 @@ final class JsonToGrpcCallAdapter<Q, R> extends ServerCall<Q, R> {
         } else {
             last = JsonFailures.response(status, isUnary).setProtocolVersion(version);
         }
-        client.writeAndFlush(last).addListener(written -> onComplete.run());
+        client.writeAndFlush(last).addListener(_ -> onComplete.run());
         serial.execute(service::onComplete);
     }
 

@@ -51,7 +51,7 @@ final class LargeResponseWriter {
                                                                 Stream.concat(states.stream(), Stream.of(after))),
                                                         node.executor());
                                     })
-                                    .whenComplete((response, failure) -> stop.run());
+                                    .whenComplete((_, _) -> stop.run());
                         },
                         node.executor());
     }

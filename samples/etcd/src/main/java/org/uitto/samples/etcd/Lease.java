@@ -35,7 +35,7 @@ record Lease(long id, long ttlSeconds, long endsAtMillis, TreePSet<ByteString> k
     static TreePMap<Long, Lease> withKeysOf(Revision revision, Map<Long, Lease> leases) {
         TreeMap<Long, Lease> attached = new TreeMap<>(leases);
         for (KeyValue each : revision.keys().values()) {
-            attached.computeIfPresent(each.getLease(), (id, lease) -> lease.with(each.getKey()));
+            attached.computeIfPresent(each.getLease(), (_, lease) -> lease.with(each.getKey()));
         }
         return TreePMap.fromSortedMap(attached);
     }

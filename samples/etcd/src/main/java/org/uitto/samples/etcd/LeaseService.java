@@ -84,7 +84,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
         @Override
         public void onNext(LeaseKeepAliveRequest request) {
-            before = before.thenCombine(keepAlive(node, request.getID()), (ignored, ttl) -> {
+            before = before.thenCombine(keepAlive(node, request.getID()), (_, ttl) -> {
                 call.onNext(LeaseKeepAliveResponse.newBuilder()
                         .setHeader(node.header(ttl.revision()))
                         .setID(request.getID())
@@ -109,7 +109,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
         @Override
         public void onCompleted() {
-            before.thenAccept(ignored -> call.onCompleted());
+            before.thenAccept(_ -> call.onCompleted());
         }
     }
 

@@ -123,14 +123,14 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                         .operations()
                         .statuses(address, LEADER_STATUS_TIMEOUT)
                         .thenApply(EtcdNode::storeIn)
-                        .exceptionally(failure -> own))
+                        .exceptionally(_ -> own))
                 .orElse(CompletableFuture.completedStage(own));
     }
 
     /** A no-op, because compaction already frees the space. */
     @Override
     public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> call) {
-        GrpcReplies.read(call, node.readSerializable(), state -> DefragmentResponse.getDefaultInstance());
+        GrpcReplies.read(call, node.readSerializable(), _ -> DefragmentResponse.getDefaultInstance());
     }
 
     @Override

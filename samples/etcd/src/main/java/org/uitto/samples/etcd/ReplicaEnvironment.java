@@ -11,5 +11,5 @@ import java.util.function.LongSupplier;
  */
 record ReplicaEnvironment(LongSupplier monotonicMillis, LongConsumer onFloor) {
     /** For a store without a node, as in a simulation: every tick counts as punctual. */
-    static final ReplicaEnvironment NONE = new ReplicaEnvironment(() -> 0, floor -> {});
+    static final ReplicaEnvironment NONE = new ReplicaEnvironment(() -> 0, _ -> {});
 }

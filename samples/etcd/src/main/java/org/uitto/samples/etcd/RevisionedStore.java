@@ -223,8 +223,8 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
     @Override
     protected SignalHandler<Store> signalHandler() {
         return newSignalHandlerBuilder()
-                .onSignal(ReplicaSignal.Applied.class, (state, applied) -> listener.accept(state))
-                .onSignal(ReplicaSignal.LeadershipGained.class, (state, gained) -> clock.restart())
+                .onSignal(ReplicaSignal.Applied.class, (state, _) -> listener.accept(state))
+                .onSignal(ReplicaSignal.LeadershipGained.class, (_, _) -> clock.restart())
                 .build();
     }
 
@@ -251,11 +251,11 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
                 .onCommand(KeepAlive.class, this::keepAlive)
                 .onCommand(Revoke.class, this::revoke)
                 .onCommand(ChangeAuth.class, this::changeAuth)
-                .onCommand(RenewTokens.class, (state, renew) -> done(renew.use(), renew.replyTo()))
+                .onCommand(RenewTokens.class, (_, renew) -> done(renew.use(), renew.replyTo()))
                 .onCommand(
                         Locate.class,
                         (state, locate) -> Effect().reply(locate.replyTo(), new Located(state.position())))
-                .onCommand(Tick.class, (state, tick) -> Effect().persist(advanceTime(state)))
+                .onCommand(Tick.class, (state, _) -> Effect().persist(advanceTime(state)))
                 .build();
         return (state, command) -> {
             ActorRef<Answer> replyTo = command.replyTo();
@@ -325,7 +325,7 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
                         after.revision(),
                         before));
         ActorRef<Answer> replyTo = command.replyTo();
-        return replyTo == null ? bumped : bumped.thenReply(replyTo, after -> new Refused(EtcdError.NO_LEADER));
+        return replyTo == null ? bumped : bumped.thenReply(replyTo, _ -> new Refused(EtcdError.NO_LEADER));
     }
 
     private Effect<Event, Store> write(Store state, Write write) {
@@ -360,7 +360,7 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
             }
             events.add(new Compacted(compaction));
         }
-        return Effect().persist(events).thenReply(replyTo, after -> reply);
+        return Effect().persist(events).thenReply(replyTo, _ -> reply);
     }
 
     private Effect<Event, Store> compact(Store state, Compact compact) {
@@ -432,7 +432,7 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
         return newEventHandlerBuilder()
                 .forAnyState()
                 .onEvent(Written.class, (state, written) -> TxnExecution.replay(state, written.changes()))
-                .onEvent(DeletionSummaryStarted.class, (state, started) -> state.withReplicatedDeletions())
+                .onEvent(DeletionSummaryStarted.class, (state, _) -> state.withReplicatedDeletions())
                 .onEvent(Compacted.class, (state, compacted) -> state.compacted(compacted.revision()))
                 .onEvent(
                         Granted.class,

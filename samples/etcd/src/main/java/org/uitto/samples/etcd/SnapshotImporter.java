@@ -152,7 +152,7 @@ final class SnapshotImporter {
 
     private void pauseAfter(Throwable failure) {
         Optional<GroupStatus> replica = node.queryStatus()
-                .handle((status, unknown) -> Optional.ofNullable(status).map(ReplicaStatus::group))
+                .handle((status, _) -> Optional.ofNullable(status).map(ReplicaStatus::group))
                 .toCompletableFuture()
                 .join();
         if (replica.isPresent() && replica.get().role() == GroupStatus.Role.HALTED) {
@@ -165,7 +165,7 @@ final class SnapshotImporter {
         }
         try {
             Thread.sleep(RETRY_PAUSE.toMillis());
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw refusal("the thread was interrupted");
         }

@@ -47,7 +47,7 @@ final class SnapshotSender {
             sendChunk();
             send(ByteString.copyFrom(hash.hash().asBytes()));
             call.onCompleted();
-        } catch (CancellationException e) {
+        } catch (CancellationException _) {
             // The client has cancelled the call.
         } catch (RuntimeException e) {
             call.onError(GrpcReplies.failure(e));
@@ -81,7 +81,7 @@ final class SnapshotSender {
             while (!call.isReady() && !call.isCancelled()) {
                 wait(POLL_MILLIS); // A JSON client may become ready without a notification.
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             throw new CancellationException("Snapshot sender interrupted unexpectedly");
         }
         if (call.isCancelled()) {

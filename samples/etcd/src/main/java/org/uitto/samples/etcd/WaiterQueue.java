@@ -74,8 +74,8 @@ final class WaiterQueue {
                             RevisionedStore.Lives.class,
                             replyTo -> new RevisionedStore.KeepAlive(newLease, replyTo)));
             return LeaseService.grant(node, newLease, DEFAULT_TTL_SECONDS)
-                    .thenCompose(granted -> join(prefix(name), keyOf(name, newLease), newLease, value))
-                    .whenComplete((place, failure) -> keptAlive.cancel());
+                    .thenCompose(_ -> join(prefix(name), keyOf(name, newLease), newLease, value))
+                    .whenComplete((_, _) -> keptAlive.cancel());
         }
 
         private CompletionStage<Holder> join(ByteString prefix, ByteString key, long lease, ByteString value) {

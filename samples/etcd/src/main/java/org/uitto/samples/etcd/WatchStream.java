@@ -33,7 +33,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     private final EtcdNode node;
     private final int fragmentBytes;
     private final ServerCallStreamObserver<WatchResponse> call;
-    private final SynchronizationContext serial = new SynchronizationContext((thread, failure) -> fail(failure));
+    private final SynchronizationContext serial = new SynchronizationContext((_, failure) -> fail(failure));
     private final AtomicBoolean isSendScheduled = new AtomicBoolean();
     private final Runnable stopListening;
     private final List<Cancellable> timers = new ArrayList<>();

@@ -91,7 +91,7 @@ class AuthTest {
                         MaintenanceGrpc.getServiceDescriptor(),
                         AuthGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())
-                .map(method -> JsonGateway.paths(method).get(0))
+                .map(method -> JsonGateway.paths(method).getFirst())
                 .filter(path -> !anonymous.error(path, request).endsWith("etcdserver: user name is empty"))
                 .toList();
 

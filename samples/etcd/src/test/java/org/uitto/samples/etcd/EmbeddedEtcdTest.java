@@ -49,7 +49,7 @@ class EmbeddedEtcdTest {
                 Client client = Client.builder().endpoints(again.endpoint()).build()) {
             var found = client.getKVClient().get(KEY).get();
 
-            assertEquals("blue", found.getKvs().get(0).getValue().toString());
+            assertEquals("blue", found.getKvs().getFirst().getValue().toString());
             assertEquals(2, found.getHeader().getRevision());
         }
     }
@@ -88,7 +88,7 @@ class EmbeddedEtcdTest {
             CompletableFuture<Done> ended = etcd.system().getWhenTerminated().toCompletableFuture();
             while (!ended.isDone()) { // Writes until the open segment is full.
                 CompletableFuture.anyOf(ended, client.getKVClient().put(KEY, much))
-                        .exceptionally(failure -> null)
+                        .exceptionally(_ -> null)
                         .get();
             }
 
@@ -155,7 +155,7 @@ class EmbeddedEtcdTest {
 
             assertEquals(
                     List.of(URI.create("http://etcd.example:2379")),
-                    members.get(0).getClientURIs());
+                    members.getFirst().getClientURIs());
         }
     }
 

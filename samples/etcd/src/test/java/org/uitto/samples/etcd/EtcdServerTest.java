@@ -36,7 +36,7 @@ class EtcdServerTest {
             executor.execute(() -> {
                 try {
                     end.await();
-                } catch (InterruptedException e) {
+                } catch (InterruptedException _) {
                     Thread.currentThread().interrupt();
                 }
             });

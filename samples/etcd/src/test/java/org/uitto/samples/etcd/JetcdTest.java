@@ -69,7 +69,8 @@ class JetcdTest {
 
         assertFalse(second.isSucceeded());
         assertEquals(
-                bytes("ann"), second.getGetResponses().get(0).getKvs().get(0).getValue());
+                bytes("ann"),
+                second.getGetResponses().getFirst().getKvs().getFirst().getValue());
     }
 
     private static TxnResponse claim(KV kv, String key, String owner) throws Exception {

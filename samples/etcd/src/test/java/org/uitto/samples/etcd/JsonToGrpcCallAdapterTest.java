@@ -37,7 +37,7 @@ class JsonToGrpcCallAdapterTest {
     };
 
     private final JsonToGrpcCallAdapter<LockRequest, LockResponse> call = new JsonToGrpcCallAdapter<>(
-            ServerMethodDefinition.create(LockGrpc.getLockMethod(), (started, headers) -> service),
+            ServerMethodDefinition.create(LockGrpc.getLockMethod(), (_, _) -> service),
             new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, "/v3/lock/lock"),
             List.of(LockRequest.getDefaultInstance()),
             connection.pipeline().firstContext(),

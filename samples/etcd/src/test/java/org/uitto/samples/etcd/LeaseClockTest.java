@@ -16,9 +16,7 @@ class LeaseClockTest {
     private long nowMillis;
     private final ReplicatedBehaviorTestKit<Command, Event, Store> store =
             ReplicatedBehaviorTestKit.of(new RevisionedStore(
-                    new Limits(100, 1 << 20, 1 << 20, 1),
-                    ignored -> {},
-                    new ReplicaEnvironment(() -> nowMillis, floor -> {})));
+                    new Limits(100, 1 << 20, 1 << 20, 1), _ -> {}, new ReplicaEnvironment(() -> nowMillis, _ -> {})));
     private Store state = store.emptyState();
 
     private void after(long millis, Command command) {

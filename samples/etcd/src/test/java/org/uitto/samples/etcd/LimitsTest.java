@@ -32,7 +32,7 @@ class LimitsTest {
     private static final String VALUE = "x".repeat(100);
 
     private static ReplicatedBehaviorTestKit<Command, Event, Store> store(Limits limits) {
-        return ReplicatedBehaviorTestKit.of(new RevisionedStore(limits, state -> {}));
+        return ReplicatedBehaviorTestKit.of(new RevisionedStore(limits, _ -> {}));
     }
 
     private static ReplicatedBehaviorTestKit.Outcome<Event, Store> write(
@@ -92,7 +92,7 @@ class LimitsTest {
 
     @Test
     void refusesPutsButNotDeletesAtTheMemoryLimitOfANode() {
-        var behavior = new RevisionedStore(new Limits(100, 1_000_000, 1_000_000, 1), committed -> {});
+        var behavior = new RevisionedStore(new Limits(100, 1_000_000, 1_000_000, 1), _ -> {});
         var store = ReplicatedBehaviorTestKit.of(behavior);
         Store state = write(store, store.emptyState(), all(put("k", VALUE))).state();
 
@@ -192,7 +192,7 @@ class LimitsTest {
 
         assertEquals(
                 version < 4 ? VALUE : "",
-                changes.get(0).getRequestPut().getValue().toStringUtf8());
+                changes.getFirst().getRequestPut().getValue().toStringUtf8());
         assertEquals(TxnExecution.replay(state, List.of(put("k", VALUE))), TxnExecution.replay(state, changes));
     }
 

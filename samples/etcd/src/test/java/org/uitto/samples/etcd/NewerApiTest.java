@@ -77,7 +77,7 @@ class NewerApiTest {
     }
 
     private JsonNode post(String path, String body) throws Exception {
-        return post(path, body, 1).get(0);
+        return post(path, body, 1).getFirst();
     }
 
     private static String base64(String text) {
@@ -175,7 +175,7 @@ class NewerApiTest {
                 .asLong();
 
         List<JsonNode> fragments = watch("large", deletion, ",'prev_kv':true,'fragment':true", 3);
-        JsonNode whole = watch("large", deletion, ",'prev_kv':true", 1).get(0);
+        JsonNode whole = watch("large", deletion, ",'prev_kv':true", 1).getFirst();
 
         assertEquals(
                 List.of("2 true", "2 true", "1 false"),
@@ -194,15 +194,18 @@ class NewerApiTest {
         }
         long next = put("quiet/b", "2");
 
-        JsonNode resumed = watch("quiet", seen + 1, "", 1).get(0);
+        JsonNode resumed = watch("quiet", seen + 1, "", 1).getFirst();
 
         assertFalse(resumed.path("canceled").asBoolean(), resumed::toString);
         assertEquals(next, resumed.at("/events/0/kv/mod_revision").asLong());
-        assertTrue(watch("busy", seen + 1, "", 1).get(0).path("canceled").asBoolean());
+        assertTrue(watch("busy", seen + 1, "", 1).getFirst().path("canceled").asBoolean());
 
         post("kv/compaction", "{'revision':" + (next - 1) + "}");
         assertEquals(
                 next - 1,
-                watch("quiet", seen + 1, "", 1).get(0).path("compact_revision").asLong());
+                watch("quiet", seen + 1, "", 1)
+                        .getFirst()
+                        .path("compact_revision")
+                        .asLong());
     }
 }

@@ -44,7 +44,7 @@ class PostRestoreRevisionCalculatorTest {
 
     @Test
     void servesNothingBeforeTheRevisionIsBumped() {
-        RevisionedStore behavior = new RevisionedStore(new Limits(100, 1 << 20, 1 << 20, 1), state -> {});
+        RevisionedStore behavior = new RevisionedStore(new Limits(100, 1 << 20, 1 << 20, 1), _ -> {});
         var store = ReplicatedBehaviorTestKit.of(behavior);
         var put = new RevisionedStore.Put(
                 Requests.put("key", "value").getRequestPut(), ReplicatedBehaviorTestKit.replyTo());

@@ -151,7 +151,7 @@ class QuietWatchTest {
     }
 
     private RevisionedStore behavior() {
-        RevisionedStore behavior = new RevisionedStore(LIMITS, ignored -> {});
+        RevisionedStore behavior = new RevisionedStore(LIMITS, _ -> {});
         behavior.useProtocolVersion(() -> isUpgraded ? 3 : 1);
         return behavior;
     }

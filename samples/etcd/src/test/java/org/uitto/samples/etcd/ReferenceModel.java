@@ -96,7 +96,7 @@ final class ReferenceModel implements SequentialModel<ReferenceModel.Copies, Rev
         }
 
         private static NavigableMap<String, Row> last(Copies copies) {
-            return copies.all().get(copies.all().size() - 1);
+            return copies.all().getLast();
         }
 
         Copies end() {

@@ -35,7 +35,7 @@ class RevisionedStoreTest {
     private static final Limits AMPLE = new Limits(1_000_000, 1L << 30, 1L << 30, 1);
 
     private static ReplicatedTestKit<Command, Event, Store> store() {
-        return ReplicatedTestKit.of(RevisionedStore.NAME, () -> new RevisionedStore(AMPLE, state -> {}));
+        return ReplicatedTestKit.of(RevisionedStore.NAME, () -> new RevisionedStore(AMPLE, _ -> {}));
     }
 
     private static ReplicatedTestKit<Command, Event, Store> busyStore() {
@@ -96,7 +96,7 @@ class RevisionedStoreTest {
 
     @Test
     void neverExpiresALeaseEarly() {
-        var store = ReplicatedBehaviorTestKit.of(new RevisionedStore(AMPLE, state -> {}));
+        var store = ReplicatedBehaviorTestKit.of(new RevisionedStore(AMPLE, _ -> {}));
         Store state = store.handle(
                         store.emptyState(), new RevisionedStore.Grant(7, 2, ReplicatedBehaviorTestKit.replyTo()))
                 .state();

@@ -100,7 +100,7 @@ class SameAsEtcdTest {
         for (String request : requests) {
             try {
                 responses.add(post(endpoint, request));
-            } catch (SocketTimeoutException e) {
+            } catch (SocketTimeoutException _) {
                 throw new SocketTimeoutException("No response to " + request);
             }
         }

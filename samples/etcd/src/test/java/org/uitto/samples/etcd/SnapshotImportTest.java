@@ -42,7 +42,7 @@ class SnapshotImportTest {
     private static final Limits AMPLE = new Limits(1_000_000, 1L << 30, 1L << 30, 1);
 
     private final ReplicatedBehaviorTestKit<Command, Event, Store> store =
-            ReplicatedBehaviorTestKit.of(new RevisionedStore(AMPLE, state -> {}));
+            ReplicatedBehaviorTestKit.of(new RevisionedStore(AMPLE, _ -> {}));
 
     /** Returns a store with a compaction, a lease, a user, and revisions that are larger than a batch. */
     private Store source() {
@@ -97,7 +97,7 @@ class SnapshotImportTest {
         Store state = Store.EMPTY;
 
         for (ImportBatch batch : batches) {
-            state = add(add(add(state, batch).state(), batch).state(), batches.get(0))
+            state = add(add(add(state, batch).state(), batch).state(), batches.getFirst())
                     .state();
         }
 
@@ -116,7 +116,7 @@ class SnapshotImportTest {
 
     @Test
     void anImportAndOtherWritesExcludeEachOther() throws IOException {
-        ImportBatch first = batches(source()).get(0);
+        ImportBatch first = batches(source()).getFirst();
         Store importing = add(Store.EMPTY, first).state();
         var notEmpty = new RevisionedStore.Refused(EtcdError.STORE_NOT_EMPTY);
 

@@ -79,7 +79,7 @@ class ThreeNodesTest {
         byte[] ballast = new byte[(int) (Runtime.getRuntime().maxMemory() / 50)];
         try {
             start(folder, "", "", "uitto.memory.limit = 1%");
-            JsonClient client = JsonClient.of(nodes.get(0).endpoint());
+            JsonClient client = JsonClient.of(nodes.getFirst().endpoint());
             System.gc(); // The limit applies to the live objects.
 
             await().pollInterval(Duration.ofMillis(100))

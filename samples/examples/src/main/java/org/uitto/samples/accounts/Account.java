@@ -129,7 +129,7 @@ public final class Account extends ReplicatedBehavior<Account.Command, Account.E
                 .onCommand(Deposit.class, (state, deposit) -> pay(state, deposit.amount(), deposit.replyTo()))
                 .onCommand(Withdraw.class, (state, withdraw) -> pay(state, -withdraw.amount(), withdraw.replyTo()))
                 .onCommand(Send.class, this::send)
-                .onCommand(Credit.class, (state, credit) -> Effect().persist(new Paid(credit.amount())))
+                .onCommand(Credit.class, (_, credit) -> Effect().persist(new Paid(credit.amount())))
                 .onCommand(Receive.class, this::receive)
                 .onCommand(Settle.class, this::settle)
                 .onCommand(Look.class, (state, look) -> Effect().reply(look.replyTo(), state))
@@ -150,7 +150,7 @@ public final class Account extends ReplicatedBehavior<Account.Command, Account.E
         return Effect()
                 .persist(new Paid(-send.amount()))
                 .thenSend(KEY, send.to(), new Credit(send.amount()))
-                .thenReply(send.replyTo(), after -> StatusReply.success(new Transfer(id, send.to(), 0, send.amount())));
+                .thenReply(send.replyTo(), _ -> StatusReply.success(new Transfer(id, send.to(), 0, send.amount())));
     }
 
     private <T> StatusReply<T> insufficientFunds(State state) {

@@ -51,19 +51,19 @@ public final class Teller {
         account(to); // Validate the recipient's id before any money is debited.
         return account(from)
                 .<Transfer>askWithStatus(replyTo -> new Send(to, amount, replyTo), TIMEOUT)
-                .thenApplyAsync(sent -> Done.done(), system.executionContext());
+                .thenApplyAsync(_ -> Done.done(), system.executionContext());
     }
 
     /** Like {@link #send}, but completes when the money has arrived. */
     public CompletionStage<Done> transfer(String from, String to, long amount) {
-        return send(from, to, amount).thenComposeAsync(sent -> arrived(), system.executionContext());
+        return send(from, to, amount).thenComposeAsync(_ -> arrived(), system.executionContext());
     }
 
     /** Completes when the money of all earlier transfers has left the outboxes, and then the inboxes. */
     public CompletionStage<Done> arrived() {
         long startNanos = System.nanoTime();
         return Source.range(1, 2)
-                .mapAsync(1, pass -> sharding.groups(Account.KEY, TIMEOUT))
+                .mapAsync(1, _ -> sharding.groups(Account.KEY, TIMEOUT))
                 .mapConcat(groups -> groups)
                 .flatMapConcat(group -> Source.tick(Duration.ZERO, Duration.ofMillis(50), group.name())
                         .mapAsync(1, name -> hasOnlyMessagesSince(name, startNanos))
@@ -95,12 +95,12 @@ public final class Teller {
                         1,
                         transfer -> account(transfer.to())
                                 .<Long>askWithStatus(replyTo -> new Receive(transfer, replyTo), TIMEOUT)
-                                .thenApplyAsync(balance -> transfer, system.executionContext()))
+                                .thenApplyAsync(_ -> transfer, system.executionContext()))
                 .mapAsync(
                         1,
                         transfer -> account(from)
                                 .<Long>askWithStatus(replyTo -> new Settle(transfer, replyTo), TIMEOUT)
-                                .thenApplyAsync(balance -> transfer, system.executionContext()))
+                                .thenApplyAsync(_ -> transfer, system.executionContext()))
                 .run(system)
                 .thenApplyAsync(done -> done, system.executionContext());
     }
@@ -111,6 +111,6 @@ public final class Teller {
                         Optional.empty(), (after, limit) -> sharding.entityIds(Account.KEY, after, limit, TIMEOUT))
                 .mapAsync(PARALLELISM, this::finish)
                 .run(system)
-                .thenComposeAsync(done -> arrived(), system.executionContext());
+                .thenComposeAsync(_ -> arrived(), system.executionContext());
     }
 }

@@ -85,7 +85,7 @@ public final class Chat {
                         ChatSocket.Opened::new,
                         ChatSocket.Ack.INSTANCE,
                         ChatSocket.Closed.INSTANCE,
-                        failure -> ChatSocket.Closed.INSTANCE));
+                        _ -> ChatSocket.Closed.INSTANCE));
         Source<Message, NotUsed> toBrowser =
                 ActorSource.<OutboundSocketMessage, ChatSocket.Input>actorRefWithBackpressure(
                                 socket,

@@ -107,7 +107,7 @@ final class ChatNode extends AbstractBehavior<ChatNode.Input> {
 
     private Behavior<Input> onRooms(RoomsChanged changed) {
         for (Directory.RoomOpened opened : changed.rooms().rooms()) {
-            rooms.computeIfAbsent(opened.room(), room -> new ChatRoom(opened, start(opened), RoomState.EMPTY));
+            rooms.computeIfAbsent(opened.room(), _ -> new ChatRoom(opened, start(opened), RoomState.EMPTY));
         }
         List<ChatRoom> all = List.copyOf(rooms.values());
         sockets.keySet().forEach(socket -> socket.tell(new ChatSocket.RoomsUpdate(all)));
@@ -169,8 +169,7 @@ final class ChatNode extends AbstractBehavior<ChatNode.Input> {
     }
 
     private Behavior<Input> onViewing(Viewing viewing) {
-        sockets.computeIfPresent(
-                viewing.socket(), (socket, before) -> Optional.of(new Viewer(viewing.name(), viewing.room())));
+        sockets.computeIfPresent(viewing.socket(), (_, _) -> Optional.of(new Viewer(viewing.name(), viewing.room())));
         List<String> names = present.get(viewing.room());
         if (names != null) {
             viewing.socket().tell(new ChatSocket.PresenceUpdate(viewing.room(), names));
@@ -208,7 +207,7 @@ final class ChatNode extends AbstractBehavior<ChatNode.Input> {
                 room.actor(),
                 PRESENCE_TIMEOUT,
                 replyTo -> new Room.Here(web.node(), new ArrayList<>(names), replyTo),
-                (reply, failure) -> new PresenceReply(room.id(), Optional.ofNullable(reply)));
+                (reply, _) -> new PresenceReply(room.id(), Optional.ofNullable(reply)));
     }
 
     private Behavior<Input> onPresent(PresenceReply reply) {
@@ -219,7 +218,7 @@ final class ChatNode extends AbstractBehavior<ChatNode.Input> {
                     if (changed) {
                         sockets.forEach((socket, place) -> place.filter(
                                         at -> at.room().equals(reply.room()))
-                                .ifPresent(at ->
+                                .ifPresent(_ ->
                                         socket.tell(new ChatSocket.PresenceUpdate(reply.room(), presence.names()))));
                     }
                 });

@@ -247,7 +247,7 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
         try {
             JsonNode request = JSON.readTree(received.text().get());
             return request != null && request.isObject() ? onRequest(request) : malformed();
-        } catch (JsonProcessingException e) {
+        } catch (JsonProcessingException _) {
             return malformed();
         }
     }
@@ -328,7 +328,7 @@ final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
                 ahead.get().actor(),
                 COMMAND_TIMEOUT,
                 Room.HowFar::new,
-                (end, failure) -> new LastSequenceReply(room, Optional.ofNullable(end)));
+                (end, _) -> new LastSequenceReply(room, Optional.ofNullable(end)));
     }
 
     private Behavior<Input> onLastSequence(LastSequenceReply ends) {

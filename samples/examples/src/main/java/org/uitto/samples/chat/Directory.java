@@ -99,7 +99,7 @@ final class Directory extends ReplicatedBehavior<Directory.Command, Directory.Ro
             return Effect().reply(command.replyTo(), new Opening(same));
         }
         RoomOpened opened = new RoomOpened(String.valueOf(state.rooms().size()), command.title());
-        return Effect().persist(opened).thenReply(command.replyTo(), after -> new Opening(Optional.of(opened)));
+        return Effect().persist(opened).thenReply(command.replyTo(), _ -> new Opening(Optional.of(opened)));
     }
 
     @Override
@@ -113,7 +113,7 @@ final class Directory extends ReplicatedBehavior<Directory.Command, Directory.Ro
     @Override
     protected SignalHandler<Rooms> signalHandler() {
         return newSignalHandlerBuilder()
-                .onSignal(ReplicaSignal.Applied.class, (state, applied) -> listener.accept(state))
+                .onSignal(ReplicaSignal.Applied.class, (state, _) -> listener.accept(state))
                 .build();
     }
 }

@@ -173,7 +173,7 @@ final class PendingBrowserUpdates {
         resets = false;
         sentUpTo = block.isEmpty()
                 ? viewed.state().lastSequence()
-                : block.get(block.size() - 1).sequence();
+                : block.getLast().sequence();
         return Optional.of(json);
     }
 
@@ -182,7 +182,7 @@ final class PendingBrowserUpdates {
         ObjectNode json = message("messages").put("room", of.id());
         json.put(
                 "older",
-                !block.isEmpty() && block.get(0).sequence() > of.state().firstSequence());
+                !block.isEmpty() && block.getFirst().sequence() > of.state().firstSequence());
         ArrayNode list = json.putArray("list");
         block.forEach(message -> list.addObject()
                 .put("seq", message.sequence())

@@ -144,7 +144,7 @@ final class Room extends ReplicatedBehavior<Room.Command, Room.Posted, RoomState
         long now = Math.max(System.currentTimeMillis(), state.lastAtMillis()); // Timestamps never decrease.
         return Effect()
                 .persist(new Posted(post.session(), post.number(), now, post.author(), post.text()))
-                .thenReply(post.replyTo(), after -> new Outcome(Verdict.POSTED, expected + 1));
+                .thenReply(post.replyTo(), _ -> new Outcome(Verdict.POSTED, expected + 1));
     }
 
     /** Returns an error message for the user if the post is invalid. */
@@ -180,8 +180,8 @@ final class Room extends ReplicatedBehavior<Room.Command, Room.Posted, RoomState
     @Override
     protected SignalHandler<RoomState> signalHandler() {
         return newSignalHandlerBuilder()
-                .onSignal(ReplicaSignal.Applied.class, (state, applied) -> listener.accept(state))
-                .onSignal(ReplicaSignal.LeadershipGained.class, (state, gained) -> {
+                .onSignal(ReplicaSignal.Applied.class, (state, _) -> listener.accept(state))
+                .onSignal(ReplicaSignal.LeadershipGained.class, (_, _) -> {
                     reports.clear();
                     leadsSinceNanos = System.nanoTime();
                 })

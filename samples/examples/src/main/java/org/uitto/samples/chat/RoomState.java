@@ -65,13 +65,13 @@ record RoomState(List<List<Message>> blocks, long lastSequence, List<Session> se
         if (blocks.isEmpty()) {
             return Optional.empty();
         }
-        List<Message> block = blocks.get(blocks.size() - 1);
-        return Optional.of(block.get(block.size() - 1));
+        List<Message> block = blocks.getLast();
+        return Optional.of(block.getLast());
     }
 
     /** The sequence number of the oldest message that is kept; 1 if there is none. */
     long firstSequence() {
-        return blocks.isEmpty() ? 1 : blocks.get(0).get(0).sequence();
+        return blocks.isEmpty() ? 1 : blocks.getFirst().getFirst().sequence();
     }
 
     /** Returns this state with the message appended. */
@@ -83,7 +83,7 @@ record RoomState(List<List<Message>> blocks, long lastSequence, List<Session> se
         marks.removeIf(known -> known.id().equals(posted.session()));
         long forgotten = forgottenUpTo;
         if (marks.size() >= MAX_SESSIONS) {
-            forgotten = marks.remove(0).lastSequence();
+            forgotten = marks.removeFirst().lastSequence();
         }
         marks.add(new Session(posted.session(), posted.number(), sequence));
         return new RoomState(appended(message), sequence, marks, forgotten);
@@ -91,14 +91,14 @@ record RoomState(List<List<Message>> blocks, long lastSequence, List<Session> se
 
     private List<List<Message>> appended(Message message) {
         List<List<Message>> all = new ArrayList<>(blocks);
-        boolean isFull = all.isEmpty() || all.get(all.size() - 1).size() >= BLOCK;
+        boolean isFull = all.isEmpty() || all.getLast().size() >= BLOCK;
         if (isFull) {
             all.add(List.of(message));
             if (all.size() > MAX_MESSAGES / BLOCK + 1) {
-                all.remove(0);
+                all.removeFirst();
             }
         } else {
-            List<Message> block = new ArrayList<>(all.get(all.size() - 1));
+            List<Message> block = new ArrayList<>(all.getLast());
             block.add(message);
             all.set(all.size() - 1, List.copyOf(block));
         }
@@ -109,7 +109,7 @@ record RoomState(List<List<Message>> blocks, long lastSequence, List<Session> se
     List<Message> from(long from, int limit) {
         List<Message> found = new ArrayList<>();
         for (List<Message> block : blocks) {
-            if (block.get(block.size() - 1).sequence() >= from) {
+            if (block.getLast().sequence() >= from) {
                 for (Message message : block) {
                     if (message.sequence() >= from && found.size() < limit) {
                         found.add(message);

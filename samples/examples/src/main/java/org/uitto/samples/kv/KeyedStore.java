@@ -107,7 +107,7 @@ public final class KeyedStore extends ReplicatedBehavior<KeyedStore.Command, Key
 
     private Effect<Event, Entries> change(Entries state, Event event, String key, ActorRef<Changed> replyTo) {
         boolean existed = state.get(key).isPresent();
-        return Effect().persist(event).thenReply(replyTo, after -> new Changed(existed));
+        return Effect().persist(event).thenReply(replyTo, _ -> new Changed(existed));
     }
 
     private Effect<Event, Entries> compareAndSet(Entries state, CompareAndSet cas) {
@@ -115,9 +115,7 @@ public final class KeyedStore extends ReplicatedBehavior<KeyedStore.Command, Key
         if (!state.get(cas.key()).equals(Optional.of(cas.expected()))) {
             return Effect().reply(cas.replyTo(), new Swapped(false));
         }
-        return Effect()
-                .persist(new Stored(cas.key(), cas.value()))
-                .thenReply(cas.replyTo(), after -> new Swapped(true));
+        return Effect().persist(new Stored(cas.key(), cas.value())).thenReply(cas.replyTo(), _ -> new Swapped(true));
     }
 
     private static Keys keys(Entries state, String after) {

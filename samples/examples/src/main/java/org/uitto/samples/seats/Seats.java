@@ -120,9 +120,9 @@ public final class Seats extends ReplicatedBehavior<Seats.Command, Seats.Event, 
                 .forAnyState()
                 .onCommand(Hold.class, this::hold)
                 .onCommand(Buy.class, this::buy)
-                .onCommand(ConfirmPrinted.class, (state, done) -> Effect().persist(new Printed(done.seat())))
-                .onCommand(EndHold.class, (state, end) -> Effect().persist(new Freed(end.seat())))
-                .onCommand(Remind.class, (state, remind) -> Effect().none().thenRun(this::print))
+                .onCommand(ConfirmPrinted.class, (_, done) -> Effect().persist(new Printed(done.seat())))
+                .onCommand(EndHold.class, (_, end) -> Effect().persist(new Freed(end.seat())))
+                .onCommand(Remind.class, (_, _) -> Effect().none().thenRun(this::print))
                 .build();
     }
 
@@ -133,7 +133,7 @@ public final class Seats extends ReplicatedBehavior<Seats.Command, Seats.Event, 
         Instant until = clock.instant().plus(HELD_FOR);
         return Effect()
                 .persist(new Held(hold.seat(), hold.guest(), until))
-                .thenReply(hold.replyTo(), after -> StatusReply.success("Yours until " + until));
+                .thenReply(hold.replyTo(), _ -> StatusReply.success("Yours until " + until));
     }
 
     private Effect<Event, State> buy(State state, Buy buy) {
@@ -144,7 +144,7 @@ public final class Seats extends ReplicatedBehavior<Seats.Command, Seats.Event, 
         return Effect()
                 .persist(new Sold(buy.seat(), buy.guest()))
                 .thenRun(this::print)
-                .thenReply(buy.replyTo(), after -> StatusReply.success("Sold"));
+                .thenReply(buy.replyTo(), _ -> StatusReply.success("Sold"));
     }
 
     private void print(State state) {

@@ -22,7 +22,7 @@ final class OrderList {
             Cart.KEY,
             "orders",
             1,
-            (id, cart) -> cart.checkoutTime().stream()
+            (_, cart) -> cart.checkoutTime().stream()
                     .map(time ->
                             View.row(Key.of(time), orderOf(time, cart.summary().items())))
                     .toList());

@@ -68,7 +68,7 @@ class AccountsOnANodeTest {
                 IllegalArgumentException.class,
                 () -> new Teller(system).transfer("anna", "bert\0", 30),
                 "no database could hold it");
-        String contact = Raft.get(system).operations().contacts().get(0);
+        String contact = Raft.get(system).operations().contacts().getFirst();
         SnapshotOutcome snapshot =
                 get(Raft.get(system).operations().takeSnapshot(Account.KEY.group(), contact, TIMEOUT));
         assertEquals(SnapshotOutcome.Result.TAKEN, snapshot.result());

@@ -71,7 +71,7 @@ class PendingBrowserUpdatesTest {
         subscribe(lobby(120), -1);
 
         List<String> sent = sent();
-        assertEquals("anew", sent.get(0));
+        assertEquals("anew", sent.getFirst());
         assertEquals(numbers(71, 120), sent.subList(1, sent.size()));
     }
 

@@ -40,7 +40,7 @@ class RoomStateTest {
     void returnsAnyRetainedRange() {
         RoomState state = with(200);
 
-        assertEquals(60, state.from(60, 5).get(0).sequence());
+        assertEquals(60, state.from(60, 5).getFirst().sequence());
         assertEquals(5, state.from(60, 5).size());
         assertEquals(1, state.from(200, 5).size());
         assertEquals(List.of(), state.from(201, 5));

@@ -29,7 +29,7 @@ class RoomTest {
 
     /** Browsers retry unanswered posts, and a browser that has failed over may post out of order. */
     private static ReplicatedTestKit<Command, Posted, RoomState> room() {
-        return ReplicatedTestKit.of("room", () -> new Room(state -> {}))
+        return ReplicatedTestKit.of("room", () -> new Room(_ -> {}))
                 .clients(3)
                 .commands((random, replyTo) -> post(
                         SESSIONS.get((int) random.between(0, 1)), random.between(1, HIGHEST_NUMBER), replyTo.narrow()))
@@ -77,8 +77,8 @@ class RoomTest {
 
     @Test
     void deduplicatesAPostRetriedAfterAFailover() {
-        String session = SESSIONS.get(0);
-        ReplicatedTestKit.of("room", () -> new Room(state -> {}))
+        String session = SESSIONS.getFirst();
+        ReplicatedTestKit.of("room", () -> new Room(_ -> {}))
                 .script(run -> {
                     run.<Outcome>done("alice", replyTo -> post(session, 1, replyTo));
                     NodeId leader = run.leader();

@@ -47,7 +47,7 @@ class KeyedStoreEventsTest {
                         store, replyTo -> new KeyedStore.Put("a", value, replyTo), TIMEOUT, system.scheduler()));
                 join(raft.operations()
                         .takeSnapshot(
-                                KeyedStore.NAME, raft.operations().contacts().get(0), TIMEOUT));
+                                KeyedStore.NAME, raft.operations().contacts().getFirst(), TIMEOUT));
             }
 
             assertEquals(

@@ -235,7 +235,7 @@ class KeyedStoreTest {
         List<String> all = new ArrayList<>();
         KeyedStore.Keys page;
         do {
-            String after = all.isEmpty() ? "" : all.get(all.size() - 1);
+            String after = all.isEmpty() ? "" : all.getLast();
             page = ask(replyTo -> new KeyedStore.ListKeys(after, replyTo));
             all.addAll(page.keys());
         } while (page.more());

@@ -36,7 +36,7 @@ class SeatsTest {
     @Test
     void holdsASeatForTenMinutes() {
         ReplicatedBehaviorTestKit<Command, Event, State> seats =
-                ReplicatedBehaviorTestKit.of(new Seats(MIDNIGHT, ticket -> {}));
+                ReplicatedBehaviorTestKit.of(new Seats(MIDNIGHT, _ -> {}));
 
         var held = seats.handle(seats.emptyState(), new Hold("12a", "Ann", ReplicatedBehaviorTestKit.replyTo()));
 
@@ -48,7 +48,7 @@ class SeatsTest {
     @Test
     void sellsOnlyToTheHolder() {
         ReplicatedBehaviorTestKit<Command, Event, State> seats =
-                ReplicatedBehaviorTestKit.of(new Seats(MIDNIGHT, ticket -> {}));
+                ReplicatedBehaviorTestKit.of(new Seats(MIDNIGHT, _ -> {}));
         State held = seats.apply(seats.emptyState(), new Held("12a", "Ann", Instant.MAX));
 
         var refused = seats.handle(held, new Buy("12a", "Bob", ReplicatedBehaviorTestKit.replyTo()));
@@ -61,7 +61,7 @@ class SeatsTest {
     @Tag("thorough")
     @Test
     void aHoldExpiresEvenAfterAFailover() {
-        ReplicatedTestKit.of("seats", () -> new Seats(MIDNIGHT, ticket -> {}))
+        ReplicatedTestKit.of("seats", () -> new Seats(MIDNIGHT, _ -> {}))
                 .script(run -> {
                     run.<StatusReply<String>>done("ann", replyTo -> new Hold("12a", "Ann", replyTo));
                     StatusReply<String> no = run.done("bob", replyTo -> new Hold("12a", "Bob", replyTo));
@@ -93,7 +93,7 @@ class SeatsTest {
                 .check(Models.none());
 
         ReplicatedBehaviorTestKit<Command, Event, State> seats =
-                ReplicatedBehaviorTestKit.of(new Seats(MIDNIGHT, ticket -> {}));
+                ReplicatedBehaviorTestKit.of(new Seats(MIDNIGHT, _ -> {}));
         State sold = seats.apply(seats.emptyState(), new Sold("12a", "Ann"));
         assertNotEquals(Timers.none(), seats.timers(sold));
         assertEquals(

@@ -81,9 +81,7 @@ final class BankResults {
 
     /** Records the latency of a reply. */
     synchronized void recordLatency(long nanos) {
-        latenciesMicros
-                .computeIfAbsent(phase, any -> new Histogram(3))
-                .recordValue(TimeUnit.NANOSECONDS.toMicros(nanos));
+        latenciesMicros.computeIfAbsent(phase, _ -> new Histogram(3)).recordValue(TimeUnit.NANOSECONDS.toMicros(nanos));
     }
 
     /** Records a failed command. That is allowed while leaders are killed, but a violation while replicas move. */
@@ -143,7 +141,7 @@ final class BankResults {
                 .put("transfers", transfers)
                 .put("kills", kills)
                 .put("moves", moves)
-                .put("violation", violations.isEmpty() ? null : violations.get(0));
+                .put("violation", violations.isEmpty() ? null : violations.getFirst());
         ArrayNode all = json.putArray("balances");
         balances.forEach(all::add);
         ArrayNode lines = json.putArray("news");

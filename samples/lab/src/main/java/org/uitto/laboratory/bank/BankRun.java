@@ -94,7 +94,7 @@ final class BankRun implements Preset {
 
     /** Kills the node that leads the most groups, and returns once it has restarted. */
     void killLeader() throws InterruptedException, TimeoutException {
-        String victim = cluster.nodes().get(0);
+        String victim = cluster.nodes().getFirst();
         long maxLed = 0;
         for (String node : cluster.nodes()) {
             long led = statuses.of(node).stream()
@@ -154,7 +154,7 @@ final class BankRun implements Preset {
             } else if (obstacle.isPresent()) {
                 TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
             } else {
-                execute(balancing, plan.moves().get(0));
+                execute(balancing, plan.moves().getFirst());
             }
         }
     }

@@ -103,7 +103,7 @@ final class BankWorkload {
         long sentNanos = System.nanoTime();
         var unused = deposit(randomAccount(), 0)
                 .whenCompleteAsync(
-                        (balance, failure) -> {
+                        (_, failure) -> {
                             if (failure == null) {
                                 results.recordLatency(System.nanoTime() - sentNanos);
                             } else if (!finished.isDone()) {

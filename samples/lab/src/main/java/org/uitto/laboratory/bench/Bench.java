@@ -141,7 +141,7 @@ final class Bench implements AutoCloseable {
 
     /** Returns a directory on the disk that holds the nodes' logs. */
     Path folder() {
-        return cluster.dataOf(cluster.nodes().get(0));
+        return cluster.dataOf(cluster.nodes().getFirst());
     }
 
     private LoadGenerator load(Kind kind, ClosedLoopLoadGenerator.Listener<AppendLog.Total> listener)
@@ -169,7 +169,7 @@ final class Bench implements AutoCloseable {
         AppendLog.Total nothing = new AppendLog.Total(0, 0);
         return closedLoop(
                 listener,
-                () -> Patterns.ask(guardian, new Identify(""), REPLY_TIMEOUT).thenApply(identity -> nothing));
+                () -> Patterns.ask(guardian, new Identify(""), REPLY_TIMEOUT).thenApply(_ -> nothing));
     }
 
     private LoadGenerator closedLoop(

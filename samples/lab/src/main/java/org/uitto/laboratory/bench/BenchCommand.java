@@ -253,7 +253,7 @@ public final class BenchCommand implements Callable<Integer> {
                             .anyMatch(name -> name.endsWith("_failures") && !Objects.equals(figures.get(name), 0L));
                 }
             }
-            results.stream().skip(1).forEach(figures -> print(out, ratios(figures, results.get(0))));
+            results.stream().skip(1).forEach(figures -> print(out, ratios(figures, results.getFirst())));
         }
         return hasFailures ? ExitCode.FAILED : ExitCode.OK;
     }
@@ -295,7 +295,7 @@ public final class BenchCommand implements Callable<Integer> {
         } else if (alternative.overload > 0) {
             return new OverloadBench(Duration.ofSeconds(alternative.overload));
         } else if (alternative.state > 0) {
-            return new StateBench(new StateBench.Size(alternative.state, inFlight.get(0)));
+            return new StateBench(new StateBench.Size(alternative.state, inFlight.getFirst()));
         }
         return alternative.lone ? new SingleCommandBench(new Bench(payload, false), payload) : null;
     }
@@ -326,7 +326,7 @@ public final class BenchCommand implements Callable<Integer> {
         try (Bench bench = new Bench(payload, reads)) {
             int largest = inFlight.stream().mapToInt(Integer::intValue).max().orElseThrow();
             Duration firstWarmup = warmup == null ? DEFAULT_FIRST_WARMUP : warmupTime.multipliedBy(FIRST_WARMUP_FACTOR);
-            Map<Long, Long> coldRates = bench.runCold(kinds.get(0), largest, firstWarmup);
+            Map<Long, Long> coldRates = bench.runCold(kinds.getFirst(), largest, firstWarmup);
             for (Bench.Kind kind : kinds.subList(1, kinds.size())) {
                 bench.run(kind, largest, warmupTime.multipliedBy(FIRST_WARMUP_FACTOR));
             }
@@ -338,7 +338,7 @@ public final class BenchCommand implements Callable<Integer> {
                     bench.run(kind, count, warmupTime);
                     Measurement measured = bench.run(kind, count, measureTime());
                     Map<String, Object> fields = measured.fields();
-                    if (kind == kinds.get(0) && count == largest) {
+                    if (kind == kinds.getFirst() && count == largest) {
                         coldRates.forEach((period, rate) -> fields.put("per_second_in_first_" + period + "_s", rate));
                     }
                     out.println(json ? mapper.writeValueAsString(fields) : measured.row());

@@ -56,8 +56,8 @@ final class BenchReport {
     private final Map<String, List<Point>> curves = new LinkedHashMap<>();
 
     BenchReport(List<Point> points) {
-        points.forEach(point -> curves.computeIfAbsent(point.curve(), added -> new ArrayList<>())
-                .add(point));
+        points.forEach(point ->
+                curves.computeIfAbsent(point.curve(), _ -> new ArrayList<>()).add(point));
     }
 
     /** Parses a line of the multi-system harness; empty if it is not a throughput result. */
@@ -128,7 +128,7 @@ final class BenchReport {
         Map<String, List<Chart.Point>> lines = new LinkedHashMap<>();
         for (Point point : all()) {
             String caption = point.inFlight() + " in flight: " + number(point.perSecond(), 0) + "/s";
-            lines.computeIfAbsent(point.curve(), added -> new ArrayList<>())
+            lines.computeIfAbsent(point.curve(), _ -> new ArrayList<>())
                     .add(new Chart.Point(point.perSecond(), latencyMicros.applyAsDouble(point) / 1e3, caption));
         }
         Axis millis = Axis.enclosing(all().stream().mapToDouble(latencyMicros).map(micros -> micros / 1e3));

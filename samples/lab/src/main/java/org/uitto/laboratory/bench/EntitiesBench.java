@@ -110,7 +110,7 @@ final class EntitiesBench implements Benchmark {
     public Map<String, Object> measure(Duration warmup, Duration measuring)
             throws InterruptedException, ExecutionException, TimeoutException, IOException {
         cluster.startAll();
-        awaitReady(cluster.nodes().get(0));
+        awaitReady(cluster.nodes().getFirst());
         ClusterSharding.get(run.client()).groups(TextEntity.KEY, REPLY_TIMEOUT).toCompletableFuture().get().stream()
                 .skip(1)
                 .forEach(group -> groups.add(group.name()));
@@ -152,7 +152,7 @@ final class EntitiesBench implements Benchmark {
         figures.put("hot_p99_us", busy.one().getValueAtPercentile(99) / 1000);
         NodeFootprint.peakResidentMebibytes(cluster).ifPresent(peak -> figures.put("process_peak_mib", peak));
         figures.put("heap_mib", heapMebibytes());
-        String node = cluster.nodes().get(0);
+        String node = cluster.nodes().getFirst();
         figures.put("disk_mib", NodeFootprint.diskMebibytes(cluster.dataOf(node)));
         run.log("Restarting and killing leaders, after " + figures);
         figures.put("restart_s", restartSeconds(node));
@@ -228,7 +228,7 @@ final class EntitiesBench implements Benchmark {
         figures.put("warm_p99_us", calm.one().getValueAtPercentile(99) / 1000);
         figures.put("at_rest_p99_us", calm.other().getValueAtPercentile(99) / 1000);
         run.print("Killing and restarting a node " + (KILLS + 1) + " times");
-        figures.put("restart_s", restartSeconds(cluster.nodes().get(0)));
+        figures.put("restart_s", restartSeconds(cluster.nodes().getFirst()));
         figures.put("failover_ms", failoverMillis(anyEntity));
         return figures;
     }
@@ -302,13 +302,13 @@ final class EntitiesBench implements Benchmark {
 
     private String leader() throws InterruptedException, TimeoutException {
         List<String> leaders = new ArrayList<>();
-        run.statuses().await(cluster.nodes().get(0), POLL_INTERVAL, READY_TIMEOUT, node -> {
+        run.statuses().await(cluster.nodes().getFirst(), POLL_INTERVAL, READY_TIMEOUT, node -> {
             replicaOf(TextEntity.KEY.group(), node)
                     .flatMap(replica -> replica.group().leader())
                     .ifPresent(leader -> leaders.add(leader.value()));
             return !leaders.isEmpty();
         });
-        return leaders.get(0);
+        return leaders.getFirst();
     }
 
     private void awaitReady(String node) throws InterruptedException, TimeoutException {

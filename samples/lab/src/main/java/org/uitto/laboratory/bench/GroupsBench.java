@@ -67,7 +67,7 @@ final class GroupsBench implements Benchmark {
         figures.put("all_are_quiescent_after_s", run.seconds());
         TimeUnit.NANOSECONDS.sleep(SETTLING.toNanos() * Math.min(count, MAX_SETTLING_GROUPS));
         figures.put("idle_cpu_percent_of_a_core_per_node", idlePercent(duration));
-        String node = cluster.nodes().get(cluster.nodes().size() - 1);
+        String node = cluster.nodes().getLast();
         cluster.stopAndWait(node);
         run.resetClock();
         cluster.start(node);

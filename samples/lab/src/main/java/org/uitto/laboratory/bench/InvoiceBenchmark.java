@@ -153,7 +153,7 @@ public final class InvoiceBenchmark implements Callable<Integer> {
         String common =
                 "include required(classpath(\"uitto.conf\"))\nuitto.proxy.give-up-after = 120 s\npekko.loglevel = WARNING\n";
         List<String> addresses = NODES.stream()
-                .map(node -> "\"127.0.0.1:" + LoopbackPorts.one() + "\"")
+                .map(_ -> "\"127.0.0.1:" + LoopbackPorts.one() + "\"")
                 .toList();
         String members = NODES.stream()
                 .map(node -> "uitto.members." + node + " = " + addresses.get(NODES.indexOf(node)) + "\n")
@@ -275,7 +275,7 @@ public final class InvoiceBenchmark implements Callable<Integer> {
             while (System.nanoTime() < dueNanos) {
                 LockSupport.parkNanos(dueNanos - System.nanoTime());
             }
-            visits.create(Long.toString(number), new Visit(number)).whenComplete((isNew, failure) -> {
+            visits.create(Long.toString(number), new Visit(number)).whenComplete((_, failure) -> {
                 latencies.recordValue(System.nanoTime() - dueNanos);
                 failureCount.addAndGet(failure == null ? 0 : 1);
             });

@@ -97,8 +97,7 @@ final class OverloadBench implements Benchmark {
             for (long due = (long) (perSecond * (elapsed / 1e9)); sent < due; sent++) {
                 // Run inline, or the callbacks would queue up.
                 writes.get()
-                        .whenCompleteAsync(
-                                (reply, failure) -> counterOf(failure).increment(), Runnable::run);
+                        .whenCompleteAsync((_, failure) -> counterOf(failure).increment(), Runnable::run);
             }
             if (System.nanoTime() - nextSampleNanos >= 0) {
                 nextSampleNanos += TimeUnit.SECONDS.toNanos(1);

@@ -98,10 +98,10 @@ final class RecordsBench implements Benchmark {
         whileWriting("backup", () -> repeat(measuring, this::makeBackup));
         takeSnapshots();
         figures.put(
-                "heap_mib", NodeFootprint.heapMebibytes(cluster, cluster.nodes().get(0)));
+                "heap_mib", NodeFootprint.heapMebibytes(cluster, cluster.nodes().getFirst()));
         figures.put(
                 "disk_mib",
-                NodeFootprint.diskMebibytes(cluster.dataOf(cluster.nodes().get(0))));
+                NodeFootprint.diskMebibytes(cluster.dataOf(cluster.nodes().getFirst())));
         time("full_backup", this::makeBackup);
         time("export", this::export);
         time("new_replica", this::replaceDisk);
@@ -212,7 +212,7 @@ final class RecordsBench implements Benchmark {
         for (String node : cluster.nodes()) {
             Files.writeString(cluster.configOf(node), "uitto.release = \"\"\n", StandardOpenOption.APPEND);
         }
-        Restore.to(ActorSystems.load(cluster.configOf(cluster.nodes().get(0))), BackupChain.endingWith(backup));
+        Restore.to(ActorSystems.load(cluster.configOf(cluster.nodes().getFirst())), BackupChain.endingWith(backup));
         startAll();
     }
 

@@ -90,7 +90,7 @@ final class StateBench implements Benchmark {
         String follower = follower();
         long snapshotIndex = leaveBehind(follower);
         cluster.start(follower);
-        await(follower, status -> true);
+        await(follower, _ -> true);
         long installing = phase(
                 figures,
                 "installation",
@@ -123,7 +123,7 @@ final class StateBench implements Benchmark {
 
     /** Writes blobs in order until the state has its target size. */
     private void fill() throws InterruptedException, ExecutionException, TimeoutException {
-        await(cluster.nodes().get(0), status -> status.group().leader().isPresent());
+        await(cluster.nodes().getFirst(), status -> status.group().leader().isPresent());
 
         byte[] bytes = new byte[BLOB_BYTES];
         ThreadLocalRandom.current().nextBytes(bytes);

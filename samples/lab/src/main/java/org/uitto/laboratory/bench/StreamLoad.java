@@ -50,7 +50,7 @@ final class StreamLoad implements LoadGenerator {
                 .toMat(Sink.foreach(this::onReply), Keep.both())
                 .run(system);
         source = running.first();
-        running.second().whenComplete((done, failure) -> onTermination(failure));
+        running.second().whenComplete((_, failure) -> onTermination(failure));
     }
 
     private AppendLog.Command append(byte[] bytes, ActorRef<AppendLog.Total> replyTo) {

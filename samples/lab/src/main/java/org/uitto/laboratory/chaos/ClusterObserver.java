@@ -67,19 +67,19 @@ final class ClusterObserver implements AutoCloseable {
         try {
             while (!closed) {
                 CompletableFuture<ReplicaStatuses> store =
-                        ReplicaStatuses.ask(system, cluster, actors.get(0), STATUS_TIMEOUT);
+                        ReplicaStatuses.ask(system, cluster, actors.getFirst(), STATUS_TIMEOUT);
                 CompletableFuture<ReplicaStatuses> counter =
                         ReplicaStatuses.ask(system, cluster, SampleActor.COUNTER, STATUS_TIMEOUT);
                 TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
                 record(store.join(), counter.join());
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             // The run is over.
         }
     }
 
     private synchronized void record(ReplicaStatuses store, ReplicaStatuses counter) {
-        latest.put(actors.get(0), store);
+        latest.put(actors.getFirst(), store);
         latest.put(SampleActor.COUNTER, counter);
         pollCount++;
         long nanos = System.nanoTime() - startNanos;
@@ -127,7 +127,7 @@ final class ClusterObserver implements AutoCloseable {
 
     /** Returns the reported leader of the store's group. */
     synchronized Optional<String> leader() {
-        return replicas(actors.get(0)).leader();
+        return replicas(actors.getFirst()).leader();
     }
 
     /** Returns whether {@code node} is a leader or a follower with a leader in all groups. */

@@ -45,7 +45,7 @@ final class EtcdClients implements ServiceClients {
     /** Waits for all watches to catch up, and checks that they are complete. */
     @Override
     public List<PropertyCheckResult> checks() throws InterruptedException {
-        long last = KVGrpc.newBlockingStub(nodes.get(0))
+        long last = KVGrpc.newBlockingStub(nodes.getFirst())
                 .withWaitForReady()
                 .withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .range(RangeRequest.newBuilder()

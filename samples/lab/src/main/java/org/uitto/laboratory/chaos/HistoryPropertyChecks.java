@@ -68,10 +68,10 @@ final class HistoryPropertyChecks {
             StoreOperation input = operation.input();
             StoreReply reply = operation.result();
             if (StoreKeys.isAppendOnly(input.key()) && input.verb() == Verb.APPEND) {
-                tried.computeIfAbsent(input.key(), missing -> new HashSet<>()).add(input.value());
+                tried.computeIfAbsent(input.key(), _ -> new HashSet<>()).add(input.value());
                 if (reply != null) {
                     acknowledged
-                            .computeIfAbsent(input.key(), missing -> new HashSet<>())
+                            .computeIfAbsent(input.key(), _ -> new HashSet<>())
                             .add(input.value());
                 }
             } else if (StoreKeys.isAppendOnly(input.key()) && reply != null) {
@@ -186,7 +186,7 @@ final class HistoryPropertyChecks {
             if (expected != last + 1) {
                 violations.add(
                         "watch " + i + " stopped at revision " + (expected - 1) + ", but the last revision is " + last);
-            } else if (!seen.equals(watches.get(0))) {
+            } else if (!seen.equals(watches.getFirst())) {
                 violations.add("watch " + i + " received different changes than watch 0");
             }
         }

@@ -30,7 +30,7 @@ final class KeyedStoreConnection implements StoreConnection {
     /** Connects to the single actor, with a reply {@code timeout}. */
     static StoreConnection toActor(ActorSystem<?> system, Duration timeout) {
         ActorRef<KeyedStore.Command> store = Raft.get(system).ref(KeyedStore.Command.class, KeyedStore.NAME);
-        return new KeyedStoreConnection(system, key -> store, timeout);
+        return new KeyedStoreConnection(system, _ -> store, timeout);
     }
 
     /** Connects to the entities, with a reply {@code timeout}. */

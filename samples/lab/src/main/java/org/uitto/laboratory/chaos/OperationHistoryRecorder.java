@@ -48,7 +48,7 @@ final class OperationHistoryRecorder<I, R> {
             boolean withoutEffect = e instanceof StoreConnection.NotSent
                     || (e.getCause() instanceof ReplicationException failure && failure.isWithoutEffect());
             outcome = withoutEffect ? Outcome.FAIL : Outcome.UNKNOWN;
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             outcome = Outcome.UNKNOWN;
         } catch (InterruptedException e) {
             operations.add(new Operation<>(client, input, calledNanos, now(), Outcome.UNKNOWN, null));

@@ -65,7 +65,7 @@ final class StoreKeys {
             }
             operationCount++;
             clients.add(client);
-            return used.get(used.size() - 1);
+            return used.getLast();
         }
     }
 }

@@ -57,7 +57,7 @@ final class WorkloadClientThreads implements AutoCloseable {
 
     /** Returns the actor system to use for status queries. */
     ActorSystem<Void> system() {
-        return systems.get(0);
+        return systems.getFirst();
     }
 
     /** Starts the clients, with operations generated from {@code seed}. */
@@ -96,7 +96,7 @@ final class WorkloadClientThreads implements AutoCloseable {
                     TimeUnit.MILLISECONDS.sleep(
                             random.nextInt(2 * MEAN_THINK_MILLIS) + (ok ? 0 : AFTER_FAILURE_MILLIS));
                 }
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 // The run is over.
             }
         }));

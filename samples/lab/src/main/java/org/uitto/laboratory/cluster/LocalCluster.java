@@ -383,7 +383,7 @@ public final class LocalCluster implements AutoCloseable {
         shutDown();
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException _) {
             // The JVM is shutting down, so the hook has run or will run.
         }
     }

@@ -44,7 +44,7 @@ public final class NodeStatuses {
         }
         try {
             return Optional.of(request.get().toCompletableFuture().get());
-        } catch (ExecutionException e) {
+        } catch (ExecutionException _) {
             return Optional.empty();
         }
     }
@@ -53,7 +53,7 @@ public final class NodeStatuses {
         Contact address = Contact.parse(cluster.contact(node)).orElseThrow();
         try (Socket connected = new Socket(address.host(), address.port())) {
             return connected.isConnected();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -68,7 +68,7 @@ public final class OrderCheckingClient {
 
     private void check(long amount, CompletionStage<Counter.Value> reply) {
         result = result.thenCombine(
-                reply.handle((value, failure) -> Optional.ofNullable(value)),
+                reply.handle((value, _) -> Optional.ofNullable(value)),
                 (before, value) ->
                         value.map(found -> before.then(amount, found.value())).orElse(before));
     }

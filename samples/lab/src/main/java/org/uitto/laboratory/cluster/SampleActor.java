@@ -67,9 +67,8 @@ public enum SampleActor {
             case HOARD -> raft.start(ReplicatedActor.of(id, LargeStore::new));
             case ACCOUNTS ->
                 ClusterSharding.get(system).init(Entity.of(Account.KEY, context -> new Account(context.getEntityId())));
-            case LEAVES -> ClusterSharding.get(system).init(Entity.of(TextEntity.KEY, context -> new TextEntity()));
-            case KV_ENTITIES ->
-                ClusterSharding.get(system).init(Entity.of(KeyEntities.TYPE, context -> new KeyedStore()));
+            case LEAVES -> ClusterSharding.get(system).init(Entity.of(TextEntity.KEY, _ -> new TextEntity()));
+            case KV_ENTITIES -> ClusterSharding.get(system).init(Entity.of(KeyEntities.TYPE, _ -> new KeyedStore()));
             case USERS -> UserRecord.init(system);
             case ETCD, REDIS, CHAT -> {} // Their servers start the replicas.
         }

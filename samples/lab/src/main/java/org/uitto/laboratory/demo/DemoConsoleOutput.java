@@ -44,7 +44,7 @@ final class DemoConsoleOutput {
                         entered.complete(null);
                     }
                 }
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // Standard input is unavailable.
             }
         });

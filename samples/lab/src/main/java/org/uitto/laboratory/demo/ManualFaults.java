@@ -217,7 +217,7 @@ final class ManualFaults implements PageActions {
     }
 
     private void sendLinkState(String node, String link, boolean isCut) {
-        String other = endpoints(link).get(endpoints(link).get(0).equals(node) ? 1 : 0);
+        String other = endpoints(link).get(endpoints(link).getFirst().equals(node) ? 1 : 0);
         String address = cluster.contact(other);
         cluster.sendLine(node, isCut ? InducedFaults.cut(address) : InducedFaults.heal(address));
     }

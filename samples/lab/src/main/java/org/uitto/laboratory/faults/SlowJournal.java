@@ -37,7 +37,7 @@ public class SlowJournal extends AbstractActor {
     public Receive createReceive() {
         return receiveBuilder()
                 .match(Delay.class, changed -> delay = changed.delay())
-                .matchEquals(Due.INSTANCE, due -> onDue())
+                .matchEquals(Due.INSTANCE, _ -> onDue())
                 .matchAny(this::onRequest)
                 .build();
     }

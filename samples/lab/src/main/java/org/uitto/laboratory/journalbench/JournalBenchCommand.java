@@ -118,7 +118,7 @@ public final class JournalBenchCommand implements Callable<Integer> {
 
     private void warmUp(Path folder, WritePattern shape) throws IOException, InterruptedException, TimeoutException {
         int maxWriters = writers.stream().mapToInt(Integer::intValue).max().orElseThrow();
-        WriteLoadGenerator load = start(folder, new BenchParameters(shape, maxWriters, payloads.get(0)));
+        WriteLoadGenerator load = start(folder, new BenchParameters(shape, maxWriters, payloads.getFirst()));
         load.run(Duration.ofSeconds(warmup));
         load.stop();
         Folders.delete(folder.resolve("journal"));

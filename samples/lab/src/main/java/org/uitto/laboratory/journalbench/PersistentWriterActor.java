@@ -88,15 +88,15 @@ final class PersistentWriterActor extends AbstractPersistentActor {
         }
         long startNanos = System.nanoTime();
         switch (shape) {
-            case PERSIST -> persist(event, stored -> durable(run, 1, startNanos));
-            case PIPELINE -> persistAsync(event, stored -> durable(run, 1, startNanos));
+            case PERSIST -> persist(event, _ -> durable(run, 1, startNanos));
+            case PIPELINE -> persistAsync(event, _ -> durable(run, 1, startNanos));
             case ENGINE ->
                 throw new IllegalStateException(
                         "The write pattern \"engine\" does not use actors, so a writer actor cannot run it");
             case BATCH -> {
                 List<byte[]> batch = Collections.nCopies(count, event);
                 pending = count;
-                persistAll(batch, stored -> {
+                persistAll(batch, _ -> {
                     if (--pending == 0) {
                         durable(run, count, startNanos);
                     }

@@ -30,9 +30,9 @@ final class ExternalCommand {
                         + (output.isEmpty() ? " with exit code " + exitCode : ": " + output.replace('\n', ' ')));
             }
             return output;
-        } catch (IOException e) {
+        } catch (IOException _) {
             throw new UnsupportedFaultException("\"" + command[0] + "\" can't be run: is it installed?");
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new UnsupportedFaultException("interrupted while \"" + command[0] + "\" ran");
         }
@@ -55,7 +55,7 @@ final class ExternalCommand {
     static void tryToRun(String... command) {
         try {
             run(command);
-        } catch (UnsupportedFaultException e) {
+        } catch (UnsupportedFaultException _) {
             // There was nothing to clean up.
         }
     }

@@ -45,8 +45,8 @@ final class HostNames {
     /** Checks that this process resolves the names. */
     void check() throws UnsupportedFaultException {
         try {
-            InetAddress.getAllByName(nameOf(nodes.get(0)));
-        } catch (UnknownHostException e) {
+            InetAddress.getAllByName(nameOf(nodes.getFirst()));
+        } catch (UnknownHostException _) {
             throw new UnsupportedFaultException(
                     "this JVM has already selected its resolver; run the command in a process of its own");
         }

@@ -101,9 +101,9 @@ public final class Namespaces implements AutoCloseable {
         Path program = ExternalCommand.compile("packet-queue.c", folder);
         queueProgram = Optional.of(program);
         try {
-            startQueue(nodes.get(0), new LinkQuality(0, 0, 0));
-            ExternalCommand.run(within(nodes.get(0), queueRule("-A")));
-            ExternalCommand.run(within(nodes.get(0), queueRule("-D")));
+            startQueue(nodes.getFirst(), new LinkQuality(0, 0, 0));
+            ExternalCommand.run(within(nodes.getFirst(), queueRule("-A")));
+            ExternalCommand.run(within(nodes.getFirst(), queueRule("-D")));
         } catch (UnsupportedFaultException | IllegalStateException e) {
             throw new UnsupportedFaultException(
                     "cannot queue packets to user space (needs kernel module xt_NFQUEUE): " + e.getMessage());
@@ -294,7 +294,7 @@ public final class Namespaces implements AutoCloseable {
         for (String name : names) {
             if (name.matches(NAMESPACE + "\\d+-[a-z]+")) {
                 long owner = Long.parseLong(name.substring(NAMESPACE.length(), name.lastIndexOf('-')));
-                byOwner.computeIfAbsent(owner, missing -> new ArrayList<>()).add(name);
+                byOwner.computeIfAbsent(owner, _ -> new ArrayList<>()).add(name);
             }
         }
         byOwner.forEach((owner, left) -> {

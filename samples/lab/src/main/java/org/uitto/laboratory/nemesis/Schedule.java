@@ -73,7 +73,7 @@ public final class Schedule {
             remaining.addAll(nemeses);
             Collections.shuffle(remaining, random);
         }
-        return remaining.remove(remaining.size() - 1);
+        return remaining.removeLast();
     }
 
     private Fault randomFault(Nemesis nemesis) {

@@ -33,7 +33,7 @@ public record Victims(Selector role, long seed) {
         Collections.shuffle(shuffled, new Random(seed));
         int spare = (nodes.size() - 1) / 2;
         return switch (role) {
-            case LEADER -> List.of(leader.orElse(shuffled.get(0)));
+            case LEADER -> List.of(leader.orElse(shuffled.getFirst()));
             case FOLLOWER ->
                 shuffled.stream()
                         .filter(node -> !leader.equals(Optional.of(node)))

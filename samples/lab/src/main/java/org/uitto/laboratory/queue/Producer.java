@@ -29,12 +29,12 @@ final class Producer implements Runnable {
                     Object id = client.call(
                             "XADD", QueueClients.STREAM, "MAXLEN", "~", MAX_LENGTH, "*", "job", Integer.toString(job));
                     checker.added(JobId.of(id), before);
-                } catch (IOException e) {
+                } catch (IOException _) {
                     checker.addedWithUnknownOutcome();
                 }
                 TimeUnit.NANOSECONDS.sleep(pause.toNanos());
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt(); // The run is over.
         } catch (RuntimeException e) {
             checker.failed(e);

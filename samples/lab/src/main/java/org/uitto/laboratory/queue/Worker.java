@@ -41,11 +41,11 @@ final class Worker implements Runnable {
                     }
                     boolean hasFound = work(isResuming);
                     isResuming = isResuming && hasFound;
-                } catch (IOException e) {
+                } catch (IOException _) {
                     isResuming = true;
                 }
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt(); // The run is over.
         } catch (RuntimeException e) {
             checker.failed(e);
@@ -68,7 +68,7 @@ final class Worker implements Runnable {
                 "STREAMS",
                 QueueClients.STREAM,
                 isResuming ? "0" : NEW);
-        List<JobId> jobs = reply instanceof List<?> streams ? idsOf(((List<?>) streams.get(0)).get(1)) : List.of();
+        List<JobId> jobs = reply instanceof List<?> streams ? idsOf(((List<?>) streams.getFirst()).get(1)) : List.of();
         for (JobId job : jobs) {
             if (isResuming) {
                 checker.redelivered(job, requestedAtNanos);
@@ -90,12 +90,12 @@ final class Worker implements Runnable {
 
     private static List<JobId> idsOf(Object entries) {
         return ((List<?>) entries)
-                .stream().map(entry -> JobId.of(((List<?>) entry).get(0))).toList();
+                .stream().map(entry -> JobId.of(((List<?>) entry).getFirst())).toList();
     }
 
     private void acknowledge(List<JobId> jobs, boolean maySkip) throws InterruptedException {
         List<JobId> done = jobs.stream()
-                .filter(job -> !maySkip || random.nextInt(SKIP_ACK_ONE_IN) > 0)
+                .filter(_ -> !maySkip || random.nextInt(SKIP_ACK_ONE_IN) > 0)
                 .toList();
         if (!done.isEmpty()) {
             List<String> command = new ArrayList<>(Arrays.asList("XACK", QueueClients.STREAM, QueueClients.GROUP));
@@ -113,7 +113,7 @@ final class Worker implements Runnable {
         try {
             client.call(command.toArray(String[]::new));
             return true;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -42,7 +42,7 @@ public enum ClusterPreset {
      * @throws SimulationFailure at the first violation
      */
     public RaftSimulation.Report run(long seed) {
-        Optional<ReleasePlan> plan = ReleasePlan.of(seed).filter(any -> base() == RELEASES);
+        Optional<ReleasePlan> plan = ReleasePlan.of(seed).filter(_ -> base() == RELEASES);
         if (plan.isPresent()) {
             return runPlan(World.ofSeed(seed), plan.get());
         }

@@ -240,7 +240,7 @@ public final class SimulateCommand implements Callable<Integer> {
             throws InterruptedException {
         return presets().isEmpty()
                 ? SimulationSearch.run(plan, PROGRESS_INTERVAL, progress)
-                : SimulationSearch.run(plan, presets().get(0)::run, PROGRESS_INTERVAL, progress);
+                : SimulationSearch.run(plan, presets().getFirst()::run, PROGRESS_INTERVAL, progress);
     }
 
     private void explain(Violation violation) {

@@ -38,7 +38,7 @@ public record ResourceSample(
             return files.filter(Files::isRegularFile)
                     .mapToLong(file -> file.toFile().length())
                     .sum();
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException | UncheckedIOException _) {
             return 0; // A file was deleted during the scan; the next sample counts again.
         }
     }

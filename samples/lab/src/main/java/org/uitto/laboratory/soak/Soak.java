@@ -116,7 +116,7 @@ abstract class Soak<Reply> implements Preset {
     @Override
     public final void report() throws IOException {
         if (plan.plot().isPresent()) {
-            double seconds = Math.max(1, samples.get(samples.size() - 1).seconds());
+            double seconds = Math.max(1, samples.getLast().seconds());
             Axis time = Axis.linear(seconds, Axis.niceAbove(Math.max(1, seconds / 10)));
             Chart chart = new Chart(time, PLOT_WIDTH, tick -> Chart.number(tick) + " s");
             panel(chart, "Disk, MiB", ResourceSample::diskBytes);
@@ -129,7 +129,7 @@ abstract class Soak<Reply> implements Preset {
         Map<String, List<Chart.Point>> curves = new TreeMap<>();
         for (ResourceSample sample : samples) {
             resource.apply(sample)
-                    .forEach((node, bytes) -> curves.computeIfAbsent("node " + node, added -> new ArrayList<>())
+                    .forEach((node, bytes) -> curves.computeIfAbsent("node " + node, _ -> new ArrayList<>())
                             .add(new Chart.Point(sample.seconds(), bytes / MIB, "")));
         }
         chart.lines(title, PANEL_HEIGHT, Axis.upTo(peakMebibytes(resource)), curves);

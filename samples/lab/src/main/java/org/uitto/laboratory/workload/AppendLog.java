@@ -41,7 +41,7 @@ public final class AppendLog extends ReplicatedBehavior<AppendLog.Command, Appen
                 .forAnyState()
                 .onCommand(
                         Append.class,
-                        (state, append) -> Effect()
+                        (_, append) -> Effect()
                                 .persist(new Appended(append.payload()))
                                 .thenReply(append.replyTo(), after -> after))
                 .onCommand(Count.class, (state, count) -> Effect().reply(count.replyTo(), state))

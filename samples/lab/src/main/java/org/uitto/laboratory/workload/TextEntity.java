@@ -34,8 +34,7 @@ public final class TextEntity extends ReplicatedBehavior<TextEntity.Write, TextE
 
     @Override
     protected CommandHandler<Write, Written, Text> commandHandler() {
-        return (state, write) ->
-                Effect().persist(new Written(write.payload())).thenReply(write.replyTo(), Text::writes);
+        return (_, write) -> Effect().persist(new Written(write.payload())).thenReply(write.replyTo(), Text::writes);
     }
 
     @Override

@@ -21,7 +21,7 @@ public record UserRecord(String email, String city) implements KryoSerializable 
 
     /** The users of each city. */
     public static final View<UserRecord, Done> BY_CITY =
-            View.of(KEY, "by-city", 1, (id, user) -> List.of(View.row(Key.of(user.city))));
+            View.of(KEY, "by-city", 1, (_, user) -> List.of(View.row(Key.of(user.city))));
 
     private static final Unique<UserRecord> EMAIL = Unique.of(KEY, "email", 1, user -> Optional.of(Key.of(user.email)));
     private static final int CITY_COUNT = 5_000;

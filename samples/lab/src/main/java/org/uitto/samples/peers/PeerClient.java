@@ -80,7 +80,7 @@ public final class PeerClient implements AutoCloseable {
                             .group()
                             .role()
                     == GroupStatus.Role.LEADER;
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (ExecutionException | TimeoutException _) {
             return false; // The node is down or still starting.
         }
     }

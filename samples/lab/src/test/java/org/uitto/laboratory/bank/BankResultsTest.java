@@ -8,7 +8,7 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 class BankResultsTest {
-    private final BankResults results = new BankResults(2, line -> {});
+    private final BankResults results = new BankResults(2, _ -> {});
 
     @Test
     void oneFailedAuditFailsTheRun() {

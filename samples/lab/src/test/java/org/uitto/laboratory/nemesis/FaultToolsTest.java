@@ -99,7 +99,7 @@ class FaultToolsTest {
     void failsDelaysAndRestoresFsync(@TempDir Path folder) throws IOException, InterruptedException {
         List<FsyncInterceptor> compiled = new ArrayList<>();
         assume(() -> compiled.add(FsyncInterceptor.compile(folder)));
-        FsyncInterceptor syncs = compiled.get(0);
+        FsyncInterceptor syncs = compiled.getFirst();
 
         assertEquals(0, sync(syncs, folder));
         syncs.fail("a");
@@ -127,7 +127,7 @@ class FaultToolsTest {
             throws IOException, UnsupportedFaultException {
         List<Namespaces> opened = new ArrayList<>();
         assume(() -> opened.add(Namespaces.open(List.of("a", "b"))));
-        try (Namespaces hosts = opened.get(0)) {
+        try (Namespaces hosts = opened.getFirst()) {
             assertTrue(hasAddress(hosts.clientHost()));
             assertFalse(hasAddress(hosts.hostOf("a")), "only within its namespace");
 
@@ -137,14 +137,14 @@ class FaultToolsTest {
             hosts.heal();
             assertFalse(rules(hosts, "b").contains("-j DROP\n"));
         }
-        assertFalse(hasAddress(opened.get(0).clientHost()));
+        assertFalse(hasAddress(opened.getFirst().clientHost()));
     }
 
     @Test
     void dropsExistingConnectionsAndMovesAHost() throws IOException {
         List<Namespaces> opened = new ArrayList<>();
         assume(() -> opened.add(Namespaces.open(List.of("a"))));
-        try (Namespaces hosts = opened.get(0);
+        try (Namespaces hosts = opened.getFirst();
                 ServerSocket server = new ServerSocket(0, 5, InetAddress.getByName(hosts.clientHost()))) {
             server.setSoTimeout(60_000);
             String before = hosts.hostOf("a");

@@ -41,8 +41,7 @@ final class EntitySimulation {
     static ReplicatedTestKit<EntityCommand<Command>, EntityEvent, Entities> kit(Supplier<TestEntity> factory) {
         return ReplicatedTestKit.in(
                         "diaries",
-                        system -> Entity.of(TestEntity.KEY, context -> factory.get())
-                                .hostBehavior(system))
+                        system -> Entity.of(TestEntity.KEY, _ -> factory.get()).hostBehavior(system))
                 .config(TestEntity.REGISTRATIONS)
                 .clients(4)
                 .commands(12, EntitySimulation::randomCommand)

@@ -26,7 +26,7 @@ class EntitySimulationTest {
                 EntitySimulation.kit(made),
                 EntitySimulation.semantics(),
                 LONG,
-                soFar -> {});
+                _ -> {});
     }
 
     private static void assertSingleInstance(long seedCount) throws InterruptedException {

@@ -88,7 +88,7 @@ class AnyNodeTest {
     }
 
     private EmbeddedRedis leader() {
-        List<String> address = with(nodes.get(0), client -> client.sentinelGetMasterAddrByName("redis"));
+        List<String> address = with(nodes.getFirst(), client -> client.sentinelGetMasterAddrByName("redis"));
         return nodes.stream()
                 .filter(node -> node.uri().getAuthority().equals(String.join(":", address)))
                 .findFirst()
@@ -209,7 +209,7 @@ class AnyNodeTest {
         List<Object> replies = with(follower(), client -> {
             client.set("large", large);
             var pipeline = client.pipelined();
-            IntStream.range(0, 12).forEach(i -> pipeline.get("large"));
+            IntStream.range(0, 12).forEach(_ -> pipeline.get("large"));
             pipeline.del("large");
             return pipeline.syncAndReturnAll();
         });
@@ -246,14 +246,14 @@ class AnyNodeTest {
     void everyNodeActsAsASentinel() {
         EmbeddedRedis leader = leader();
         for (EmbeddedRedis node : nodes) {
-            Map<String, String> master = with(node, Jedis::sentinelMasters).get(0);
+            Map<String, String> master = with(node, Jedis::sentinelMasters).getFirst();
             assertEquals(leader.uri().getAuthority(), master.get("ip") + ":" + master.get("port"));
             assertEquals("master", master.get("flags"));
             assertEquals(
                     2, with(node, client -> client.sentinelReplicas("redis")).size());
             assertNull(with(node, client -> client.sentinelGetMasterAddrByName("another")));
         }
-        assertEquals("master", with(leader, Jedis::role).get(0));
+        assertEquals("master", with(leader, Jedis::role).getFirst());
     }
 
     @Test

@@ -90,7 +90,7 @@ class ConnectionLimitsTest {
             }
 
             assertEquals("+OK +PONG", exchange("PING\n"));
-            assertEquals(-1, silent.get(0).getInputStream().read());
+            assertEquals(-1, silent.getFirst().getInputStream().read());
         } finally {
             for (Socket socket : silent) {
                 socket.close();

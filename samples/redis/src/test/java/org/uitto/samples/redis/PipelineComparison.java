@@ -56,7 +56,7 @@ final class PipelineComparison {
                             expected.get(i),
                             actual.get(i),
                             "Seed " + seed + ", reply " + i + " to "
-                                    + (i < commands.size() ? commands.get(i).get(0) : "the subscriber"));
+                                    + (i < commands.size() ? commands.get(i).getFirst() : "the subscriber"));
                 }
             }
         } finally {
@@ -71,7 +71,7 @@ final class PipelineComparison {
             List<String> output = new ArrayList<>(client.pipeline(commands));
             do {
                 output.addAll(subscriber.read(1));
-            } while (!output.get(output.size() - 1).equals("[message, compared, end]"));
+            } while (!output.getLast().equals("[message, compared, end]"));
             subscriber.call("UNSUBSCRIBE");
             return output.stream()
                     .map(text -> text.length() < 300
@@ -149,7 +149,7 @@ final class PipelineComparison {
     }
 
     private static void repeat(int count, Runnable action) {
-        IntStream.range(0, count).forEach(i -> action.run());
+        IntStream.range(0, count).forEach(_ -> action.run());
     }
 
     private int around(int limit) {

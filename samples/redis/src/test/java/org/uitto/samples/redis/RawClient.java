@@ -27,7 +27,7 @@ final class RawClient implements AutoCloseable {
     }
 
     String call(Object... command) {
-        return pipeline(List.of(List.of(command))).get(0);
+        return pipeline(List.of(List.of(command))).getFirst();
     }
 
     List<String> read(int count) {

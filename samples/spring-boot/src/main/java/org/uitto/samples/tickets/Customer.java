@@ -32,7 +32,7 @@ final class Customer extends ReplicatedBehavior<Customer.Command, Customer.Charg
     protected CommandHandler<Command, Charged, Bill> commandHandler() {
         return newCommandHandlerBuilder()
                 .forAnyState()
-                .onCommand(Charge.class, (bill, charge) -> Effect().persist(new Charged(charge.cents())))
+                .onCommand(Charge.class, (_, charge) -> Effect().persist(new Charged(charge.cents())))
                 .onCommand(GetBill.class, (bill, get) -> Effect().reply(get.replyTo(), bill))
                 .build();
     }

@@ -20,10 +20,7 @@ final class Show extends ReplicatedBehavior<Show.Command, Show.Event, Show.State
 
     /** The shows that have free seats, by city. */
     static final View<State, State> ON_SALE = View.of(
-            KEY,
-            "on-sale",
-            1,
-            (id, show) -> show.free() > 0 ? List.of(View.row(Key.of(show.city()), show)) : List.of());
+            KEY, "on-sale", 1, (_, show) -> show.free() > 0 ? List.of(View.row(Key.of(show.city()), show)) : List.of());
 
     sealed interface Command extends KryoSerializable {}
 
@@ -78,7 +75,7 @@ final class Show extends ReplicatedBehavior<Show.Command, Show.Event, Show.State
     protected EventHandler<State, Event> eventHandler() {
         return newEventHandlerBuilder()
                 .forAnyState()
-                .onEvent(Opened.class, (show, opened) -> new State(opened.city(), opened.seats(), opened.priceCents()))
+                .onEvent(Opened.class, (_, opened) -> new State(opened.city(), opened.seats(), opened.priceCents()))
                 .onEvent(
                         Booked.class,
                         (show, booked) -> new State(show.city(), show.free() - booked.seats(), show.priceCents()))

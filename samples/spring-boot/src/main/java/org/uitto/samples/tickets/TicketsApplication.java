@@ -14,11 +14,11 @@ public class TicketsApplication {
 
     @Bean
     Entity<Show.Command, ?> shows() {
-        return Entity.of(Show.KEY, context -> new Show()).withViews(Show.ON_SALE);
+        return Entity.of(Show.KEY, _ -> new Show()).withViews(Show.ON_SALE);
     }
 
     @Bean
     Entity<Customer.Command, ?> customers() {
-        return Entity.of(Customer.KEY, context -> new Customer());
+        return Entity.of(Customer.KEY, _ -> new Customer());
     }
 }

@@ -42,7 +42,7 @@ class TicketsProcessesTest {
     private Path release = Tickets.JAR;
 
     private final Map<String, Integer> webPorts =
-            NODES.stream().collect(Collectors.toMap(id -> id, id -> LoopbackPorts.one()));
+            NODES.stream().collect(Collectors.toMap(id -> id, _ -> LoopbackPorts.one()));
     private final Map<String, String> variables = Map.of(
             "UITTO_MEMBERS",
             NODES.stream().map(id -> id + "=127.0.0.1:" + LoopbackPorts.one()).collect(Collectors.joining(",")));

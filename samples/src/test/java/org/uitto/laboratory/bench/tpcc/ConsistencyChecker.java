@@ -102,9 +102,9 @@ public final class ConsistencyChecker {
         List<Customer> customers = read(Schema.CUSTOMER, ids(scale.customers(), inDistrict));
         List<String> fresh = newOrders(warehouse, district);
         List<String> all = orders.stream().map(Order::id).toList();
-        int first = fresh.isEmpty() ? all.size() : all.indexOf(fresh.get(0));
+        int first = fresh.isEmpty() ? all.size() : all.indexOf(fresh.getFirst());
 
-        require(2, fresh.isEmpty() || fresh.get(fresh.size() - 1).equals(all.get(all.size() - 1)));
+        require(2, fresh.isEmpty() || fresh.getLast().equals(all.getLast()));
         require(
                 3,
                 first >= 0
@@ -200,7 +200,7 @@ public final class ConsistencyChecker {
     }
 
     private <T> T read(EntityTypeKey<RecordCommand<T>> type, String id) {
-        return read(type, List.of(id)).get(0);
+        return read(type, List.of(id)).getFirst();
     }
 
     private <T> List<T> read(EntityTypeKey<RecordCommand<T>> type, List<String> ids) {

@@ -114,7 +114,7 @@ public final class Loader {
     private void addOrder(int warehouse, int district, int number, int buyer) {
         boolean isDelivered = number <= scale.deliveredOrders();
         List<Line> lines = IntStream.range(0, between(5, 15))
-                .mapToObj(unused -> new Line(
+                .mapToObj(_ -> new Line(
                         between(1, scale.items()),
                         warehouse,
                         5,
@@ -139,7 +139,7 @@ public final class Loader {
         }
         inFlight.add(transactions
                 .submit(tx ->
-                        batch.stream().map(step -> step.apply(tx)).toList().get(0))
+                        batch.stream().map(step -> step.apply(tx)).toList().getFirst())
                 .toCompletableFuture());
         batch.clear();
     }

@@ -29,15 +29,15 @@ public final class Schema {
             CUSTOMER,
             "by-name",
             1,
-            (id, customer) -> row(Key.of(customer.warehouse, customer.district, customer.last, customer.first)));
+            (_, customer) -> row(Key.of(customer.warehouse, customer.district, customer.last, customer.first)));
     static final View<Order, Done> ORDERS_BY_CUSTOMER = View.of(
             ORDER,
             "by-customer",
             1,
-            (id, order) -> row(Key.of(order.warehouse, order.district, order.customer, order.number)));
-    static final View<Order, Done> ORDERS_BY_NUMBER = View.of(ORDER, "by-number", 1, (id, order) -> row(order.key()));
+            (_, order) -> row(Key.of(order.warehouse, order.district, order.customer, order.number)));
+    static final View<Order, Done> ORDERS_BY_NUMBER = View.of(ORDER, "by-number", 1, (_, order) -> row(order.key()));
     static final View<Order, Done> NEW_ORDERS =
-            View.of(ORDER, "new", 1, (id, order) -> order.isDelivered() ? List.of() : row(order.key()));
+            View.of(ORDER, "new", 1, (_, order) -> order.isDelivered() ? List.of() : row(order.key()));
 
     record Item(String name, int price, String data) implements KryoSerializable {}
 

@@ -114,7 +114,7 @@ public final class RestoreFuzzTarget implements FuzzTarget {
         Reply reply = context.run(command);
         FuzzTarget.check(
                 !(reply instanceof Reply.Error error && error.text().contains("internal error")),
-                () -> command.get(0) + ": " + reply);
+                () -> command.getFirst() + ": " + reply);
         return reply;
     }
 }

@@ -54,7 +54,7 @@ public final class EventStream {
     /** Makes a synced record visible. */
     public synchronized void add(SegmentSlice slice, long first, long last, int offset, int length) {
         // Only the active segment gets records, so its slice is the last if it is present at all.
-        if (slices.isEmpty() || slices.get(slices.size() - 1) != slice) {
+        if (slices.isEmpty() || slices.getLast() != slice) {
             slices.add(slice);
         }
         slice.add(first, last, offset, length);

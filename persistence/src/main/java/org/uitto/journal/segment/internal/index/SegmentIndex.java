@@ -36,9 +36,7 @@ public final class SegmentIndex {
         for (SegmentSlice slice : segment.slices) {
             RecordTable table = slice.stream.tablePart(slice, 0, Long.MAX_VALUE);
             tables.add(table == null ? new RecordTable() : table);
-            maxBytes += tables.get(tables.size() - 1).maxEncodedBytes()
-                    + ENTRY_BYTES
-                    + 3L * slice.stream.persistenceId.length();
+            maxBytes += tables.getLast().maxEncodedBytes() + ENTRY_BYTES + 3L * slice.stream.persistenceId.length();
         }
         ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(maxBytes));
         List<SegmentSlice.Block> blocks = new ArrayList<>();
@@ -110,7 +108,7 @@ public final class SegmentIndex {
                 return false;
             }
             return parse(summary, journalId, segment, streams);
-        } catch (NoSuchFileException | EOFException | BufferUnderflowException e) {
+        } catch (NoSuchFileException | EOFException | BufferUnderflowException _) {
             return false;
         }
     }
@@ -155,7 +153,7 @@ public final class SegmentIndex {
             return RecordFormat.crc32c(bytes) == block.checksum()
                     ? Optional.of(RecordTable.read(bytes, slice.records))
                     : Optional.empty();
-        } catch (NoSuchFileException | EOFException e) {
+        } catch (NoSuchFileException | EOFException _) {
             return Optional.empty();
         }
     }

@@ -95,7 +95,7 @@ public final class SegmentSliceReader implements Closeable {
         try {
             bytes = buffer.at(
                     offset - RecordFormat.CHAIN_BYTES, length + RecordFormat.CHAIN_BYTES, readAheadLimit(table, row));
-        } catch (EOFException e) {
+        } catch (EOFException _) {
             throw corruption(offset, table.first(row), "the file ends before the record");
         }
         int previous = bytes.getInt(0);

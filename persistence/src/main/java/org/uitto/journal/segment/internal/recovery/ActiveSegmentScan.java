@@ -62,7 +62,7 @@ final class ActiveSegmentScan {
         }
         try {
             new SegmentTail(directory, file, number).truncate(segment.end, scanner.group(), checkpoint, warnings);
-        } catch (JournalDamagedException e) {
+        } catch (JournalDamagedException _) {
             throw scan.corruption(
                     directory, file, segment.end, "no complete record is there, but later groups of records exist");
         }

@@ -122,7 +122,7 @@ public final class Recovery {
                 return file;
             }
             file.close();
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             // Recreated below, as if it were corrupt.
         }
         DataFile file = directory.create(FileNames.SYNCED, SyncCheckpoint.BYTES);
@@ -171,7 +171,7 @@ public final class Recovery {
     private void checkNoneMissing(long newest, Optional<SyncCheckpoint> checkpoint) throws IOException {
         List<Long> numbers = FileNames.segmentNumbers(directory.list());
         boolean isStarted = checkpoint.isPresent() && checkpoint.get().segment() > newest;
-        boolean isSkipped = numbers.get(numbers.size() - 1) > newest && !numbers.contains(newest + 1);
+        boolean isSkipped = numbers.getLast() > newest && !numbers.contains(newest + 1);
         if (isStarted || isSkipped) {
             throw new JournalDamagedException(
                     new FileLocation(directory.path() + "/" + FileNames.segment(newest + 1), 0),
@@ -219,7 +219,7 @@ public final class Recovery {
         DataFile file;
         try {
             file = directory.open(FileNames.segment(number));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             throw new JournalDamagedException(
                     new FileLocation(directory.path() + "/" + FileNames.segment(number), 0),
                     "the segment is missing, and events in it were acknowledged");

@@ -124,7 +124,7 @@ final class SegmentScan {
     }
 
     private String describePredecessor() {
-        @Nullable EventsRecord last = events.isEmpty() ? null : events.get(events.size() - 1);
+        @Nullable EventsRecord last = events.isEmpty() ? null : events.getLast();
         return last == null
                 ? ""
                 : "; the last intact record before it is sequence number " + last.last + " of \""

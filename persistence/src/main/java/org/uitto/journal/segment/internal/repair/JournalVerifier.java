@@ -112,7 +112,7 @@ public final class JournalVerifier {
     private void readIdentity() throws IOException {
         try {
             identity = JournalInitializer.readIdentity(directory);
-        } catch (JournalDamagedException e) {
+        } catch (JournalDamagedException _) {
             report(Severity.DAMAGE, FileNames.IDENTITY, 0, "it is not a valid identity file");
         }
     }
@@ -133,7 +133,7 @@ public final class JournalVerifier {
                         0,
                         "corrupt; the end of the journal is determined from its records alone");
             }
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             report(Severity.HARMLESS, name, 0, "missing; the end of the journal is determined from its records alone");
         }
     }
@@ -191,8 +191,8 @@ public final class JournalVerifier {
                 continue;
             }
             try (DataFile file = directory.open(name)) {
-                SegmentVerifier verifier = new SegmentVerifier(directory, file, number, record -> {});
-                verifier.readIntact(Integer.MAX_VALUE, (end, chain) -> {});
+                SegmentVerifier verifier = new SegmentVerifier(directory, file, number, _ -> {});
+                verifier.readIntact(Integer.MAX_VALUE, (_, _) -> {});
                 boolean isStarted = parsed(number) instanceof SegmentHeader.Valid && verifier.roster.isPresent();
                 boolean isProven = checkpoint.isPresent() && checkpoint.get().segment() >= number;
                 if (isStarted || isProven || verifier.laterGroup(0).isPresent()) {
@@ -218,7 +218,7 @@ public final class JournalVerifier {
 
     private void checkNoneMissing(long active) {
         boolean isStarted = checkpoint.isPresent() && checkpoint.get().segment() > active;
-        boolean isSkipped = numbers.get(numbers.size() - 1) > active && !numbers.contains(active + 1);
+        boolean isSkipped = numbers.getLast() > active && !numbers.contains(active + 1);
         if (isStarted || isSkipped) {
             unattributed(FileNames.segment(active + 1), 0, "the segment is missing");
         }
@@ -267,8 +267,8 @@ public final class JournalVerifier {
      */
     private List<Segment> roster(long active) throws IOException {
         try (DataFile file = directory.open(FileNames.segment(active))) {
-            SegmentVerifier verifier = new SegmentVerifier(directory, file, active, record -> {});
-            verifier.readSkippingCorrupt(verifier.endOfRecords(SegmentHeader.BYTES), (end, chain) -> {});
+            SegmentVerifier verifier = new SegmentVerifier(directory, file, active, _ -> {});
+            verifier.readSkippingCorrupt(verifier.endOfRecords(SegmentHeader.BYTES), (_, _) -> {});
             if (verifier.roster.isPresent()) {
                 return verifier.roster.get().stream()
                         .filter(member -> !verifier.removed.contains(member.number))

@@ -45,9 +45,9 @@ public final class SalvagedJournal {
             }
         } else if (found.persistenceId().isPresent() && found.type() == RecordType.EVENTS) {
             EventStream stream = streams.computeIfAbsent(owner, EventStream::new);
-            SegmentSlice slice = slices.computeIfAbsent(found.segment(), any -> new HashMap<>())
+            SegmentSlice slice = slices.computeIfAbsent(found.segment(), _ -> new HashMap<>())
                     .computeIfAbsent(
-                            owner, any -> new SegmentSlice(stream, new Segment(found.segment(), 0), found.number()));
+                            owner, _ -> new SegmentSlice(stream, new Segment(found.segment(), 0), found.number()));
             int length = RecordFormat.EVENTS_PAYLOAD + found.payload().remaining() + RecordFormat.CHAIN_BYTES;
             stream.add(slice, found.firstSequenceNr(), found.lastSequenceNr(), found.offset(), length);
         } else if (found.type() == RecordType.STATE) {

@@ -48,7 +48,7 @@ record SealedSegmentVerifier(
             index.ifPresent(known -> known.segment.slices.forEach(
                     slice -> verifier.names.put(slice.number, slice.stream.persistenceId)));
             int limit = sealed.end > 0 ? sealed.end : verifier.endOfRecords(SegmentHeader.BYTES);
-            verifier.readSkippingCorrupt(limit, (end, chain) -> {});
+            verifier.readSkippingCorrupt(limit, (_, _) -> {});
             journal.segmentCount++;
             journal.readBytes += verifier.end;
             for (SegmentVerifier.ByteRange bytes : verifier.corruptRanges) {
@@ -76,8 +76,8 @@ record SealedSegmentVerifier(
         if (chain.getInt(0) == sealed.chain) {
             return false;
         }
-        SegmentVerifier verifier = new SegmentVerifier(directory, file, sealed.number, record -> {});
-        verifier.readIntact(sealed.end, (end, seen) -> {});
+        SegmentVerifier verifier = new SegmentVerifier(directory, file, sealed.number, _ -> {});
+        verifier.readIntact(sealed.end, (_, _) -> {});
         return verifier.end == sealed.end;
     }
 

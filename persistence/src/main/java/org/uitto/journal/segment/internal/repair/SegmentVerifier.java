@@ -155,7 +155,7 @@ public final class SegmentVerifier {
             case EVENTS -> {
                 first = body.getLong();
                 last = first + body.getInt();
-                tables.computeIfAbsent(scanner.number(), any -> new RecordTable())
+                tables.computeIfAbsent(scanner.number(), _ -> new RecordTable())
                         .add(first, last, scanner.offset(), scanner.length());
             }
             case STATE -> {

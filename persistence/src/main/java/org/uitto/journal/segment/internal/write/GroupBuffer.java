@@ -78,7 +78,7 @@ public final class GroupBuffer {
         int capacity = (int) Math.min(wanted, MAX_BYTES);
         try {
             bytes = ByteBuffer.allocateDirect(capacity).put(bytes.flip());
-        } catch (OutOfMemoryError e) {
+        } catch (OutOfMemoryError _) {
             attemptsToSkip = GROW_BACKOFF_ATTEMPTS; // Keep the smaller buffer and write it more often.
         }
     }

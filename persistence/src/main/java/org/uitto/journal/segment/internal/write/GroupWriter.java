@@ -246,7 +246,7 @@ public final class GroupWriter {
     private void closeSealed() {
         try {
             activeFile.close();
-        } catch (IOException e) {
+        } catch (IOException _) {
             // Its contents are already synced.
         }
     }

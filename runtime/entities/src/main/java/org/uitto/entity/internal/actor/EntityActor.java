@@ -193,7 +193,7 @@ public final class EntityActor<Command> {
         if (actor.adapterRef == null) {
             ActorRef<Object> self = self();
             actor.adapterRef = Adapter.toTyped(actor.cell.addFunctionRef(
-                    (sender, message) -> {
+                    (_, message) -> {
                         self.tell(new ToAdapt(message));
                         return BoxedUnit.UNIT;
                     },

@@ -136,7 +136,7 @@ public final class EntityActorContext<Command> implements InvocationHandler {
     /** Returns Pekko's own timers, which do nothing while the actor is passive. */
     private Object timers(ActorContextImpl<Command> context) {
         return Proxy.newProxyInstance(
-                LOADER, new Class<?>[] {TimerSchedulerCrossDslSupport.class}, (proxy, method, arguments) -> {
+                LOADER, new Class<?>[] {TimerSchedulerCrossDslSupport.class}, (_, method, arguments) -> {
                     try {
                         return actor.isPassive() && method.getDeclaringClass() != Object.class
                                 ? emptyResultOf(method)
@@ -218,8 +218,8 @@ public final class EntityActorContext<Command> implements InvocationHandler {
             CompletionStage<?> result, Function2<Object, Throwable, ?> toCommand, ActorRef<Object> self) {
         CompletionStageConverter.direct(result).whenComplete((value, failure) -> {
             Throwable cause = failure == null ? null : StageFailures.causeOf(failure);
-            self.tell(new AdaptMessage<>(
-                    cause == null ? value : cause, outcome -> call(() -> toCommand.apply(value, cause))));
+            self.tell(
+                    new AdaptMessage<>(cause == null ? value : cause, _ -> call(() -> toCommand.apply(value, cause))));
         });
     }
 

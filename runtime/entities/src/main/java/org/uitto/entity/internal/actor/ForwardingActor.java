@@ -52,7 +52,7 @@ final class ForwardingActor extends AbstractActor {
         return receiveBuilder()
                 .match(Watch.class, this::onWatch)
                 .match(Terminated.class, terminated -> onTerminated(terminated.actor()))
-                .match(RemoteWatcher.Poll.class, poll -> remote().poll())
+                .match(RemoteWatcher.Poll.class, _ -> remote().poll())
                 .match(ActorIdentity.class, RemoteWatcher::isReply, reply -> remote().onReply(reply))
                 .matchAny(mailbox::accept)
                 .build();

@@ -414,7 +414,7 @@ final class ActivationHandler<Command> {
         }
         boolean isRepeat = stashedKeys.isRepeat(
                 entities.mailboxOf(activation.id).stash(), drop.stashed().number());
-        return persist(entities, removalOf(activation, drop.stashed(), true), after -> {
+        return persist(entities, removalOf(activation, drop.stashed(), true), _ -> {
             activations.drop(
                     activation.id, drop.stashed(), isRepeat ? drop.reason().besideStashedCommand() : drop.reason());
             continueUnstashing(activation);

@@ -321,12 +321,12 @@ final class Activations<Command> {
     /** Restarts the entity whose state the events of one command have deleted or replaced, and removes the timers that they cancel from its stash. */
     void onProposed(Decision<?, ?> decision) {
         List<?> events = decision.events();
-        Activation<Command> activation = events.get(0) instanceof EntityEvent first ? find(first.entityId()) : null;
+        Activation<Command> activation = events.getFirst() instanceof EntityEvent first ? find(first.entityId()) : null;
         if (activation == null || activation.evicted != null) {
             return;
         } else if (decision.endsLife()
-                || events.get(0) instanceof EntityEvent.Deleted
-                || RebuiltState.isIn(events.get(0))) {
+                || events.getFirst() instanceof EntityEvent.Deleted
+                || RebuiltState.isIn(events.getFirst())) {
             activation.evicted = cache.evictPinned(activation.id);
             next(activation, Step.RESTART);
             return;

@@ -90,7 +90,7 @@ final class ActiveEntityCache<Command> {
     private boolean passivatesEarly;
     private boolean hasLoggedPassivationFailure;
     private boolean hasLoggedLostChange;
-    private Consumer<Class<?>> stateClasses = type -> {};
+    private Consumer<Class<?>> stateClasses = _ -> {};
     private Class<?> lastStateClass = Void.class;
 
     /** The number of events of each class that were applied in place, up to {@link #FIRST_EVENTS}. */

@@ -109,7 +109,7 @@ final class ActiveEntitySizes {
             RestingValue state = record.serialized(codec);
             instance.stateBytes = state.uncompressedLengthBytes();
             instance.hasKryoState = !state.isDelegated();
-        } catch (KryoSerializationException e) {
+        } catch (KryoSerializationException _) {
             instance.stateBytes += instance.unmeasuredBytes + 1; // Its passivation reports the error.
         }
         instance.unmeasuredBytes = 0;

@@ -73,7 +73,7 @@ final class CacheBudget implements Extension {
             if (config.getInt(SETTING) >= 1) {
                 return config.getInt(SETTING);
             }
-        } catch (ConfigException e) {
+        } catch (ConfigException _) {
             // Reported below.
         }
         throw new ConfigurationException(SETTING + " ("

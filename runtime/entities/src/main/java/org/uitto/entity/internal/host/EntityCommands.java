@@ -129,26 +129,26 @@ public final class EntityCommands {
         this.<UniqueCommand.Lookup<Object>>define(
                 UniqueCommand.Lookup.class,
                 wholeGroup(),
-                (type, table, command) -> UniqueRequests.readsOf(table, command),
+                (_, table, command) -> UniqueRequests.readsOf(table, command),
                 (host, table, command) -> host.uniqueRequests().onLookup(table, command));
         this.<UniqueCommand.Inspect<Object>>defineEffect(
                 UniqueCommand.Inspect.class, wholeGroup(), noOtherKeys(), onlyAsRead());
         this.<UniqueCommand.GetEnforcement<Object>>define(
                 UniqueCommand.GetEnforcement.class,
-                entity(command -> ""),
+                entity(_ -> ""),
                 noOtherKeys(),
                 EntityStateMachine::onGetEnforcement);
         // It must not wait for the mailboxes that it releases.
         this.<UniqueCommand.AllowRemoval<Object>>define(
                 UniqueCommand.AllowRemoval.class,
-                entity(command -> ""),
+                entity(_ -> ""),
                 noOtherKeys(),
                 (host, table, command) -> host.uniqueRequests().onAllowRemoval(table, command));
         this.<UniqueCommand.Task<Object>>define(
                 UniqueCommand.Task.class,
                 entity(UniqueCommand.Task::entityId),
-                (type, table, command) -> command.reads(),
-                (host, table, command) -> command.action().apply(table));
+                (_, _, command) -> command.reads(),
+                (_, table, command) -> command.action().apply(table));
     }
 
     private void defineSplits() {
@@ -180,7 +180,7 @@ public final class EntityCommands {
         this.<EraseMoved<Object>>defineEffect(
                 EraseMoved.class,
                 wholeGroup(),
-                (type, table, command) -> List.of(command.entityId()),
+                (_, _, command) -> List.of(command.entityId()),
                 (host, table, command) -> host.splits().onEraseMoved(table, command));
         this.<CountSlices<Object>>defineEffect(
                 CountSlices.class,
@@ -226,19 +226,19 @@ public final class EntityCommands {
         this.<ListEntities<Object>>defineEffect(
                 ListEntities.class,
                 wholeGroup(),
-                (type, table, command) -> table.rangeOrAll().contains(command.slice())
+                (_, table, command) -> table.rangeOrAll().contains(command.slice())
                         ? List.of(RebuildHandler.pageOf(table, command))
                         : List.of(),
                 (host, table, command) -> host.rebuilds().onListEntities(table, command));
         this.<Inspect<Object>>defineEffect(
                 Inspect.class,
                 wholeGroup(),
-                (type, table, command) -> List.of(command.entityId()),
+                (_, _, command) -> List.of(command.entityId()),
                 (host, table, command) -> host.rebuilds().onInspect(table, command));
         this.<Export<Object>>defineEffect(
                 Export.class,
                 wholeGroup(),
-                (type, table, command) ->
+                (_, _, command) ->
                         command.selection() instanceof RebuildCommand.States states ? states.entityIds() : List.of(),
                 (host, table, command) -> host.rebuilds().onExport(table, command));
         this.<Recover<Object>>defineEffect(
@@ -276,15 +276,15 @@ public final class EntityCommands {
     }
 
     private static <C> Addressee<C> wholeGroup() {
-        return new Addressee<>(command -> null, false);
+        return new Addressee<>(_ -> null, false);
     }
 
     private static <C> OtherKeys<C> noOtherKeys() {
-        return (type, table, command) -> List.of();
+        return (_, _, _) -> List.of();
     }
 
     private static <C> Handler<C, Effect<EntityEvent, EntityTable>> onlyAsRead() {
-        return (host, table, command) -> {
+        return (_, _, command) -> {
             throw new IllegalArgumentException(command.getClass().getSimpleName() + " is only valid as a read");
         };
     }

@@ -42,7 +42,7 @@ final class EntityEventHandler<Command> {
     private final VersionListener<Omission> versions;
     private final ActiveEntityCache<Command> active;
     private final EntityFailures<Command> failures;
-    private BiConsumer<Long, MovePage> onCopied = (moveId, page) -> {};
+    private BiConsumer<Long, MovePage> onCopied = (_, _) -> {};
     final PlainRecords<Command> plain;
 
     /** @param versions receives how the stored states and events that are read differ from the classes */
@@ -111,9 +111,9 @@ final class EntityEventHandler<Command> {
      * drops the stashed firings of timers, and forgets an entity that is gone. The events are in the same entry, so no failover comes between them.
      */
     Decision<EntityEvent, EntityTable> withEndOfLife(Decision<EntityEvent, EntityTable> decision) {
-        String id = decision.events().get(0).entityId();
+        String id = decision.events().getFirst().entityId();
         DurableMailbox mailbox = decision.state().mailboxOf(id);
-        if (mailbox.isEmpty() || !(decision.events().get(0) instanceof Happened)) {
+        if (mailbox.isEmpty() || !(decision.events().getFirst() instanceof Happened)) {
             return decision;
         }
         boolean isGone = decision.state().findOwned(key, id) == null;

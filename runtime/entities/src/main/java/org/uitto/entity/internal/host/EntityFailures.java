@@ -242,7 +242,7 @@ final class EntityFailures<Command> {
             return value instanceof StoredValue
                     ? value
                     : StoredValue.of(value instanceof RestingValue serialized ? serialized : codec.rest(value));
-        } catch (KryoSerializationException e) {
+        } catch (KryoSerializationException _) {
             return value;
         }
     }

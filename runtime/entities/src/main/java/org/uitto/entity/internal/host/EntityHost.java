@@ -75,7 +75,7 @@ public final class EntityHost<Command> extends DecidingBehavior<EntityCommand<Co
         return new StateMachineDefinition<>(
                 context -> new EntityStateMachine<>(this, context),
                 new EntityEnvelopes(key, key.group(), setup.groups()),
-                hostedClasses.get(0),
+                hostedClasses.getFirst(),
                 !views.isEmpty(),
                 range == null || range.number() < range.groups() || setup.isCopied()
                         ? null

@@ -34,11 +34,11 @@ public record EntityHostParameters(
         boolean isCopied) {
     /** Creates the parameters of a group that is never split. */
     public EntityHostParameters(@Nullable SliceRange range, int groups, Consumer<GroupLayout> onLayout) {
-        this(range, groups, onLayout, isLeader -> {}, new Handovers(), SplitHandler.NodeState.NONE, null, null, false);
+        this(range, groups, onLayout, _ -> {}, new Handovers(), SplitHandler.NodeState.NONE, null, null, false);
     }
 
     /** Returns the parameters for all entities of a type in one group. */
     public static EntityHostParameters singleGroup() {
-        return new EntityHostParameters(null, 1, layout -> {});
+        return new EntityHostParameters(null, 1, _ -> {});
     }
 }

@@ -58,10 +58,8 @@ final class EntityImporter<Command> {
         ActiveEntity<Command> entity = invocation.entity();
         long upTo = batch.events().isEmpty()
                 ? batch.after()
-                : batch.events().get(batch.events().size() - 1).number();
-        Object state = applied.isEmpty()
-                ? entity.state()
-                : applied.get(applied.size() - 1).state();
+                : batch.events().getLast().number();
+        Object state = applied.isEmpty() ? entity.state() : applied.getLast().state();
         Step reply = new Step.Reply(batch.replyTo().unsafeUpcast(), ImportHandler.accepted(upTo));
         boolean exists = entity.record() != null || !applied.isEmpty();
         boolean updatesTimers =
@@ -90,6 +88,6 @@ final class EntityImporter<Command> {
     Effect<EntityEvent, EntityTable> onForget(ForgetImport<Command> command) {
         String id = command.entityId();
         return effects.persist(List.of(new Deleted(id), new Imported(id, "", 0)))
-                .thenReply(command.replyTo(), after -> new ImportAnswer(0, Optional.empty()));
+                .thenReply(command.replyTo(), _ -> new ImportAnswer(0, Optional.empty()));
     }
 }

@@ -78,8 +78,8 @@ public final class EntityInspector<Command> {
         if (givenId != null) {
             throw new IllegalArgumentException(
                     "The factory of " + typeKey.name() + " failed for the id \"" + givenId
-                            + "\" of Entity.withExampleId: " + failures.get(0),
-                    failures.get(0));
+                            + "\" of Entity.withExampleId: " + failures.getFirst(),
+                    failures.getFirst());
         }
     }
 
@@ -92,7 +92,7 @@ public final class EntityInspector<Command> {
                                     + " its events are retained by default, and queries read all its groups. Entity.withExampleId avoids this.",
                             typeKey.name(),
                             PLACEHOLDER_IDS,
-                            failures.get(0).toString());
+                            failures.getFirst().toString());
         }
     }
 

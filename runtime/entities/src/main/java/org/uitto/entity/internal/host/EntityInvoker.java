@@ -154,9 +154,9 @@ final class EntityInvoker<Command> {
         if (effect == null) {
             return null;
         }
-        var reply = (PostCommitSideEffect.Reply<Object>) Inside.steps(effect).get(0);
+        var reply = (PostCommitSideEffect.Reply<Object>) Inside.steps(effect).getFirst();
         if (!Inside.events(effect).isEmpty()) {
-            Changed<?> changed = Inside.events(effect).get(0);
+            Changed<?> changed = Inside.events(effect).getFirst();
             boolean isImmutable =
                     changed.value().filter(Immutability::followsFromClass).isPresent();
             return change(entities, id, found, message, isImmutable ? changed : guard.detached(changed), reply);
@@ -279,7 +279,7 @@ final class EntityInvoker<Command> {
                     && !own.events().isEmpty()
                     && (message instanceof RequiresAllFields
                             || (instance.runner().isDurableState()
-                                    && !own.events().get(0).endsLife()))) {
+                                    && !own.events().getFirst().endsLife()))) {
                 requireCompleteState(id);
                 requireHighestVersions(
                         id,

@@ -144,7 +144,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
                 : new HoldRegistry(new HeldType(
                         key,
                         setup.history().node(),
-                        definition.hostedClasses.get(0),
+                        definition.hostedClasses.getFirst(),
                         definition.inspector::rowClass,
                         definition::passiveBehavior));
         this.groupCount = new GroupCount(setup, effects);
@@ -207,7 +207,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
             return decision;
         }
         return decision.withBarrier(
-                leader != null && own.events().get(0) instanceof Deleted deleted
+                leader != null && own.events().getFirst() instanceof Deleted deleted
                         ? leader.activations.dropOfStash(entities, deleted.entityId())
                         : () -> {});
     }
@@ -215,7 +215,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     /** A leader does not apply its own events again when they are committed. */
     private Decision<EntityEvent, EntityTable> releasingHolds(Decision<EntityEvent, EntityTable> decision) {
         List<EntityEvent> own = decision.events();
-        return own.isEmpty() || !isErasure(own.get(own.size() - 1))
+        return own.isEmpty() || !isErasure(own.getLast())
                 ? decision
                 : decision.withFirstStep(new Step.Callback(() -> withHolds(HoldRegistry::onErased), true));
     }
@@ -287,7 +287,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
             throw new IllegalArgumentException(group + " is in another log than " + key.name());
         }
         return ((Step.Reply)
-                        read(entities, (EntityCommand<Command>) hold).steps().get(0))
+                        read(entities, (EntityCommand<Command>) hold).steps().getFirst())
                 .message();
     }
 
@@ -322,7 +322,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     Decision<EntityEvent, EntityTable> onOpen(EntityTable entities, OpenPart<Command> open) {
         splits.readableUpTo(entities, EntityTypeKey.SLICES); // Rejects it once the type has moved.
         return Decision.of(
-                entities, List.of(new Step.Reply(open.replyTo().unsafeUpcast(), definition.hostedClasses.get(0))));
+                entities, List.of(new Step.Reply(open.replyTo().unsafeUpcast(), definition.hostedClasses.getFirst())));
     }
 
     /** The new group of a split does not know the restores of its parent, to which a {@link RestoreAware} entity may still have to react. */
@@ -410,7 +410,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         boolean exists = entities.findOwned(key, id) != null;
         return !exists && entities.mailboxOf(id).isEmpty()
                 ? effects.reply(delete.replyTo(), false)
-                : effects.persist(new Deleted(id)).thenReply(delete.replyTo(), after -> exists);
+                : effects.persist(new Deleted(id)).thenReply(delete.replyTo(), _ -> exists);
     }
 
     Effect<EntityEvent, EntityTable> onErase(EntityTable entities, EntityCommand.Erase<Command> erase) {
@@ -418,7 +418,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         entities.findOwned(key, id); // Rejects an entity of another group.
         return context.hasThirdVersion()
                 ? effects.persist(List.of(new Deleted(id), new EntityEvent.Erased(id)))
-                        .thenReply(erase.replyTo(), after -> true)
+                        .thenReply(erase.replyTo(), _ -> true)
                 : effects.reply(erase.replyTo(), false);
     }
 

@@ -131,7 +131,7 @@ final class ImportHandler {
             HandlerRunner<?, Object, Object> runner, Life<Object> life, NumberedEvent event, Object readBack)
             throws RefusedException {
         try {
-            return runner.apply(life, event, stored -> readBack);
+            return runner.apply(life, event, _ -> readBack);
         } catch (Throwable thrown) {
             Throwable e = ApplicationExceptionPolicy.contain(thrown);
             throw new RefusedException(

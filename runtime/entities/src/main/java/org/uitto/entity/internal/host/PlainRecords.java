@@ -91,7 +91,7 @@ public final class PlainRecords<Command> {
         try {
             Object state = record == null ? null : readsValue(command) ? record.state(codec) : PRESENT;
             return Inside.commandHandler(behavior).apply(state, command);
-        } catch (KryoSerializationException e) {
+        } catch (KryoSerializationException _) {
             return null; // The activation reports it.
         }
     }

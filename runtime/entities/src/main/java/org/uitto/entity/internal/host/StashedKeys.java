@@ -42,7 +42,7 @@ final class StashedKeys {
         return keys.computeIfAbsent(command, stored -> {
             try {
                 return stored.value(codec) instanceof KeyedCommand keyed ? Optional.of(keyed.key()) : Optional.empty();
-            } catch (KryoSerializationException e) {
+            } catch (KryoSerializationException _) {
                 return Optional.of(UNREADABLE);
             }
         });

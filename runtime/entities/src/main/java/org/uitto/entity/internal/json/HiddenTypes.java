@@ -81,6 +81,6 @@ final class HiddenTypes {
     }
 
     private void note(String place, Object type) {
-        hasDifference |= !types.computeIfAbsent(place, absent -> type).equals(type);
+        hasDifference |= !types.computeIfAbsent(place, _ -> type).equals(type);
     }
 }

@@ -121,6 +121,6 @@ public final class JsonParser {
     private IllegalArgumentException expected(String description) {
         List<String> lines = (text.substring(0, position) + " ").lines().toList();
         return new IllegalArgumentException("invalid JSON at line " + lines.size() + ", column "
-                + lines.get(lines.size() - 1).length() + ": expected " + description);
+                + lines.getLast().length() + ": expected " + description);
     }
 }

@@ -216,8 +216,7 @@ public final class JsonReader {
         Map<@Nullable Object, Queue<Integer>> indexes = new HashMap<>();
         for (int i = 0; i < old.size(); i++) {
             oldJson.add(jsonOf(old.get(i), declared));
-            indexes.computeIfAbsent(oldJson.get(i), absent -> new ArrayDeque<>(1))
-                    .add(i);
+            indexes.computeIfAbsent(oldJson.get(i), _ -> new ArrayDeque<>(1)).add(i);
         }
         @Nullable Object[] elements = new Object[json.size()];
         boolean isMixed = old.size() > 1 && HiddenTypes.differIn(old);
@@ -278,7 +277,7 @@ public final class JsonReader {
         Map<Integer, Set<Integer>> candidates = new TreeMap<>();
         uniqueFields(edited).forEach((field, i) -> {
             if (oldFields.containsKey(field)) {
-                candidates.computeIfAbsent(i, absent -> new TreeSet<>()).add(oldFields.get(field));
+                candidates.computeIfAbsent(i, _ -> new TreeSet<>()).add(oldFields.get(field));
             }
         });
         Map<Integer, Integer> origins = new HashMap<>();
@@ -291,7 +290,7 @@ public final class JsonReader {
         if (!isMixed && edited.size() == old.size()) {
             Iterator<Integer> rest = unpaired.iterator();
             for (int i : edited.keySet()) {
-                origins.computeIfAbsent(i, absent -> rest.next());
+                origins.computeIfAbsent(i, _ -> rest.next());
             }
         }
         return origins;
@@ -302,7 +301,7 @@ public final class JsonReader {
         Map<Object, Integer> owners = new HashMap<>();
         elements.forEach((i, element) -> {
             if (element instanceof Map<?, ?> fields) {
-                fields.entrySet().forEach(field -> owners.merge(field, i, (first, second) -> -1));
+                fields.entrySet().forEach(field -> owners.merge(field, i, (_, _) -> -1));
             }
         });
         owners.values().removeIf(i -> i < 0);
@@ -380,8 +379,8 @@ public final class JsonReader {
                 .<Class<?>>map(JsonReader::classOf)
                 .distinct()
                 .toList();
-        return declared.raw() == Object.class && classes.size() == 1 && JsonScalars.includes(classes.get(0))
-                ? DeclaredType.of(classes.get(0))
+        return declared.raw() == Object.class && classes.size() == 1 && JsonScalars.includes(classes.getFirst())
+                ? DeclaredType.of(classes.getFirst())
                 : declared;
     }
 

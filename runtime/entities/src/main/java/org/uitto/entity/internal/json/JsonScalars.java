@@ -84,7 +84,7 @@ final class JsonScalars {
                     : json.equals(isName ? String.valueOf(written) : written)
                             || type.getPackageName().equals("java.time"); // These have several exact spellings.
             return isExact ? value : null;
-        } catch (IllegalArgumentException | ArithmeticException | DateTimeException | IndexOutOfBoundsException e) {
+        } catch (IllegalArgumentException | ArithmeticException | DateTimeException | IndexOutOfBoundsException _) {
             return null;
         }
     }

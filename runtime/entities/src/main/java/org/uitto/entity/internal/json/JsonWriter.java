@@ -131,7 +131,7 @@ public final class JsonWriter {
         } else if (enclosing.size() < MAX_DEPTH && !isEnclosing(value)) {
             enclosing.add(value);
             writeComposite(value, declared);
-            enclosing.remove(enclosing.size() - 1);
+            enclosing.removeLast();
         } else if (!isEnclosing(value) && maxLength < Integer.MAX_VALUE) {
             throw new IllegalArgumentException("its objects are nested more than " + MAX_DEPTH + " levels deep");
         } else {

@@ -68,7 +68,7 @@ public final class EntityExport {
                                 (layout, remaining) ->
                                         new EntityIdPager(router.node(), key, layout, remaining).page(after, limit)))
                 .groupedWeighted(ID_LIST_CHARS, id -> CHARS_PER_ID + id.length())
-                .map(ids -> new ExportPage(ids, 0, progressAt(ids.get(ids.size() - 1))));
+                .map(ids -> new ExportPage(ids, 0, progressAt(ids.getLast())));
     }
 
     private double progressAt(String entityId) {
@@ -95,7 +95,7 @@ public final class EntityExport {
         return lists.flatMapConcat(ids -> pages(0, ids.size() - 1, position -> {
             int from = position.intValue();
             List<String> some = List.copyOf(ids.subList(from, Math.min(ids.size(), from + limit.get())));
-            return client.export(layout -> client.ownerOf(layout, key.sliceOf(some.get(0))), new States(some))
+            return client.export(layout -> client.ownerOf(layout, key.sliceOf(some.getFirst())), new States(some))
                     .thenApply(page -> {
                         int count = (int) page.next();
                         limit.updateAndGet(last -> count == some.size() ? Math.max(last, 2 * count) : 2 * count);
@@ -113,7 +113,7 @@ public final class EntityExport {
     /** Returns a serialized value as the JSON of a row of {@link #rows}. */
     public CompletionStage<String> value(byte[] storedValue) {
         Rows row = new Rows(List.of(""), List.of(Key.of("").toBytes()), List.of(storedValue));
-        return client.export(layout -> key.group(), row)
+        return client.export(_ -> key.group(), row)
                 .thenApply(page -> page.text().strip());
     }
 
@@ -131,7 +131,7 @@ public final class EntityExport {
                         some.stream().map(ViewRow::entityId).toList(),
                         some.stream().map(row -> row.key().toBytes()).toList(),
                         some.stream().map(ViewRow::value).toList()))
-                .mapAsync(ROW_REQUESTS_IN_FLIGHT, some -> client.export(layout -> key.group(), some))
+                .mapAsync(ROW_REQUESTS_IN_FLIGHT, some -> client.export(_ -> key.group(), some))
                 .map(page -> pageOf(page, 0));
     }
 
@@ -165,7 +165,7 @@ public final class EntityExport {
             return pages(
                     1,
                     log.lastIndex(),
-                    index -> client.export(layout -> log.group(), new EventRange(index, log.lastIndex()))
+                    index -> client.export(_ -> log.group(), new EventRange(index, log.lastIndex()))
                             .thenApply(page -> Pair.create(
                                     page.next(),
                                     pageOf(page, (entriesFrom[i + 1] + page.next() - 1.0) / entriesFrom[0]))));

@@ -159,7 +159,7 @@ public final class EntityRecovery<Command> {
             LOG.warn(
                     "Rebuilding the entities of {} from their events, because the replicas' states differ",
                     range.groupOf(key));
-            groupRebuild = new RebuildRun(new RebuildClient(rebuilds.history.router, key), key, true, progress -> {})
+            groupRebuild = new RebuildRun(new RebuildClient(rebuilds.history.router, key), key, true, _ -> {})
                     .slices(range)
                     .toCompletableFuture();
         }
@@ -220,7 +220,7 @@ public final class EntityRecovery<Command> {
         rebuilds.keep(command.entityId());
         return rebuilds.readWhenCommitted(
                 command.entityId(),
-                reading -> reading.whenComplete((done, failure) -> ofTerm.execute(() -> {
+                reading -> reading.whenComplete((_, _) -> ofTerm.execute(() -> {
                     ofTerm.addFirst(command);
                     ofTerm.release(command.entityId());
                 })));

@@ -51,7 +51,7 @@ final class InspectionHandler {
                 new PageKey(query.readerId(), query.entityId(), query.from().get());
         CompletableFuture<Reply> page = pages.computeIfAbsent(
                 key,
-                absent -> history.read(
+                _ -> history.read(
                                 key.entityId(),
                                 key.from(),
                                 appliedIndex,
@@ -94,7 +94,7 @@ final class InspectionHandler {
                 return failed.lastState() instanceof StoredValue stored ? stored.value(codec) : failed.lastState();
             }
             return codec.wake(record.serialized(codec));
-        } catch (KryoSerializationException e) {
+        } catch (KryoSerializationException _) {
             return null;
         }
     }
@@ -104,7 +104,7 @@ final class InspectionHandler {
         try {
             return Optional.ofNullable(lastGoodState(record, codec))
                     .map(state -> JsonWriter.toJson(state, MAX_STATE_CHARACTERS));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

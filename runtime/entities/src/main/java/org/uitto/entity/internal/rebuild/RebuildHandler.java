@@ -183,9 +183,9 @@ public final class RebuildHandler<Command> {
         Outcome outcome = advance(entities, request.entityId());
         // An unchanged state is written too, because other replicas may have another one.
         Effect<EntityEvent, EntityTable> effect = outcome.reply().status() == Status.PENDING
-                ? readWhenCommitted(request.entityId(), reading -> {})
+                ? readWhenCommitted(request.entityId(), _ -> {})
                 : effects.persist(request.writes() ? outcome.events() : List.of());
-        return effect.thenReply(request.replyTo(), after -> outcome.reply());
+        return effect.thenReply(request.replyTo(), _ -> outcome.reply());
     }
 
     public static PageQuery pageOf(EntityTable entities, ListEntities<?> list) {
@@ -211,8 +211,8 @@ public final class RebuildHandler<Command> {
                 ? failed.lastSequenceNr()
                 : record == null ? ReplayJob.ABSENT : record.sequenceNr();
         try {
-            ReplayJob<Command> job = jobs.computeIfAbsent(
-                    id, absent -> new ReplayJob<>(id, lastSequenceNr, newReplay(id), history, codec));
+            ReplayJob<Command> job =
+                    jobs.computeIfAbsent(id, _ -> new ReplayJob<>(id, lastSequenceNr, newReplay(id), history, codec));
             job.requestedAtMillis = context.clock().getAsLong();
             if (!job.catchUp()) {
                 return Outcome.of(Status.PENDING, "");

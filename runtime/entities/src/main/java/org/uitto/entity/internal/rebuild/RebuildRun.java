@@ -63,7 +63,7 @@ public final class RebuildRun {
     private void process(CompletionStage<Listing> next) {
         next.thenCompose(listing -> StageResults.byKey(listing.page().entityIds(), id -> client.rebuild(id, writes))
                         .thenAccept(replies -> onPage(listing, replies)))
-                .whenComplete((done, failure) -> {
+                .whenComplete((_, failure) -> {
                     if (failure != null) {
                         result.completeExceptionally(StageFailures.causeOf(failure));
                     }

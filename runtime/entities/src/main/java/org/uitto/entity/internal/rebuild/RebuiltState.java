@@ -45,7 +45,7 @@ public final class RebuiltState {
         StoredValue state = StoredValue.ofBytes(bytes, codec);
         try {
             return new EntityRecord(codec.rest(state.value(codec, versions.forWholeState())), event.sequenceNr());
-        } catch (KryoSerializationException e) {
+        } catch (KryoSerializationException _) {
             return FailedEntityRecord.of(event.entityId(), state, EntityRecord.NO_TIMERS, event.sequenceNr());
         }
     }

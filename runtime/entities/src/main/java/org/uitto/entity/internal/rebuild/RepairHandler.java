@@ -112,7 +112,7 @@ public final class RepairHandler<Command> {
                         rebuilds.key.name(),
                         JsonWriter.toJson(id),
                         lastSequenceNr(record)))
-                .thenReply(repair.replyTo(), after -> new RepairReply(Status.CHANGED, "", List.of(), code));
+                .thenReply(repair.replyTo(), _ -> new RepairReply(Status.CHANGED, "", List.of(), code));
     }
 
     /**
@@ -215,7 +215,7 @@ public final class RepairHandler<Command> {
             Class<?> type =
                     Class.forName(name, false, context.system().dynamicAccess().classLoader());
             return codec.isRegistered(type) ? Optional.of(type) : Optional.empty();
-        } catch (ClassNotFoundException | LinkageError e) {
+        } catch (ClassNotFoundException | LinkageError _) {
             return Optional.empty();
         }
     }

@@ -106,7 +106,7 @@ final class ReplayJob<Command> {
                             }
                         },
                         history.executor())
-                .whenComplete((next, failure) -> {
+                .whenComplete((_, failure) -> {
                     if (failure != null) {
                         done.completeExceptionally(failure);
                     }

@@ -179,9 +179,8 @@ public final class RecordRewriter {
         int endSlice = Math.min(EntityTypeKey.SLICES, next.slice() + remainingSlices);
         List<Row> page = copy.read(view -> codec.page(view, next, endSlice, KEYS_PER_STEP));
         rewrite(page);
-        RowKey after = page.isEmpty()
-                ? codec.firstKey(endSlice)
-                : page.get(page.size() - 1).key().next();
+        RowKey after =
+                page.isEmpty() ? codec.firstKey(endSlice) : page.getLast().key().next();
         int remaining = remainingSlices - (after.slice() - next.slice());
         next = after.slice() == EntityTypeKey.SLICES ? codec.firstKey(0) : after;
         publish(remaining);

@@ -45,7 +45,7 @@ public final class EntityIdPager {
         int remaining = limit - before.size();
         return ask(number, after, Math.max(remaining, 1)).thenCompose(page -> {
             if (remaining == 0 && !page.entityIds().isEmpty()) {
-                return done(before, Optional.of(before.get(before.size() - 1)));
+                return done(before, Optional.of(before.getLast()));
             }
             List<String> all = new ArrayList<>(before);
             all.addAll(page.entityIds());

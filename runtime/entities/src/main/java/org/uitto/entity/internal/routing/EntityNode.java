@@ -157,7 +157,7 @@ public class EntityNode {
     public final void learnParts(EntityTypeKey<?> key, GroupLayout layout) {
         for (Split split : layout.splits()) {
             split.log()
-                    .filter(log -> split.isEffective())
+                    .filter(_ -> split.isEffective())
                     .ifPresent(log -> raft.get().proxies().aliases().add(GroupLayout.nameOf(key, split.number()), log));
         }
     }

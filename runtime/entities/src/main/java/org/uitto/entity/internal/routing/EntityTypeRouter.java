@@ -186,7 +186,7 @@ public final class EntityTypeRouter {
 
     /** Makes the first group's proxy follow a history. Until then, a check may get the layout of another cluster's type of this name. */
     private void followFirstGroup() {
-        refresh().whenComplete((confirmed, failure) -> {
+        refresh().whenComplete((_, failure) -> {
             if (failure != null) {
                 node.schedule(CHECK_INTERVAL, this::followFirstGroup);
             }
@@ -227,7 +227,7 @@ public final class EntityTypeRouter {
 
     /** Like {@link #refresh}, but with a timeout and with failures like those of {@link #ask}. */
     public CompletionStage<GroupLayout> confirm(Duration timeout) {
-        Request<GroupLayout> request = new Request<>(timeout, (confirmed, remaining) -> completedFuture(confirmed));
+        Request<GroupLayout> request = new Request<>(timeout, (confirmed, _) -> completedFuture(confirmed));
         request.attemptWith(refresh());
         return request.result;
     }
@@ -275,7 +275,7 @@ public final class EntityTypeRouter {
     }
 
     private void check() {
-        refreshLocally().whenComplete((done, failure) -> node.schedule(CHECK_INTERVAL, this::check));
+        refreshLocally().whenComplete((_, _) -> node.schedule(CHECK_INTERVAL, this::check));
     }
 
     private void failed(CompletableFuture<GroupLayout> query, Throwable failure) {
@@ -348,7 +348,7 @@ public final class EntityTypeRouter {
                             if (counts.equals(covered) || counts.stream().allMatch(count -> count == 0)) {
                                 return completedFuture(tokens);
                             }
-                            return count(remaining).thenCompose(count -> {
+                            return count(remaining).thenCompose(_ -> {
                                 coveredDirectCounts = counts;
                                 return layout().thenCompose(latest -> localTokens(latest, remaining));
                             });
@@ -402,7 +402,7 @@ public final class EntityTypeRouter {
         } else {
             // A query that started before this request is retried once.
             boolean isShared = hasFirstQuery();
-            running.attemptWith(isShared ? layout().exceptionallyCompose(failure -> layout()) : layout());
+            running.attemptWith(isShared ? layout().exceptionallyCompose(_ -> layout()) : layout());
         }
         return running.result;
     }

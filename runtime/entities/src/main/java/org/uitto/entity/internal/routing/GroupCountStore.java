@@ -63,7 +63,7 @@ public final class GroupCountStore extends AbstractPersistentActor {
         return receiveBuilder()
                 .match(Integer.class, count -> written = GroupLayout.of(count))
                 .match(GroupLayout.class, layout -> written = layout)
-                .match(RecoveryCompleted.class, completed -> {
+                .match(RecoveryCompleted.class, _ -> {
                     if (written.nextNumber() > 1) {
                         whenRead.accept(written);
                     }
@@ -81,7 +81,7 @@ public final class GroupCountStore extends AbstractPersistentActor {
         if (isFirst || layout.isAfter(written)) {
             written = layout;
             Object event = layout.splits().isEmpty() ? layout.initialGroups() : layout;
-            persist(event, done -> {});
+            persist(event, _ -> {});
         }
     }
 }

@@ -37,7 +37,7 @@ public final class SharedLogSettings {
      * @throws ConfigurationException if a setting is invalid
      */
     public static Optional<String> logOf(Config config, String type, int groupCount) {
-        Optional<String> log = parse(DEFAULT, config.getValue(DEFAULT)).filter(any -> groupCount == 1);
+        Optional<String> log = parse(DEFAULT, config.getValue(DEFAULT)).filter(_ -> groupCount == 1);
         for (Map.Entry<String, ConfigValue> entry : config.getConfig(BY_TYPE).entrySet()) {
             String setting = BY_TYPE + "." + entry.getKey();
             Optional<String> own = parse(setting, entry.getValue());

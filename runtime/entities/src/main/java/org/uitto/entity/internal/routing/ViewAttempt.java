@@ -117,7 +117,7 @@ final class ViewAttempt {
     }
 
     CompletionStage<ViewReply> firstRow() {
-        return ask(groups.get(0), ViewRange.ALL, Wanted.rows(1, NOT_DISTINCT));
+        return ask(groups.getFirst(), ViewRange.ALL, Wanted.rows(1, NOT_DISTINCT));
     }
 
     CompletionStage<Long> count(ViewRange range) {
@@ -176,10 +176,10 @@ final class ViewAttempt {
         return StageResults.all(QueryPart.allOf(range).stream()
                         .filter(part -> found.isEmpty()
                                 || !part.isConfirmedBy(
-                                        range.unmerged(found.get(0).position())))
+                                        range.unmerged(found.getFirst().position())))
                         .map(this::check)
                         .toList())
-                .thenApply(checked -> result);
+                .thenApply(_ -> result);
     }
 
     private CompletionStage<QueryPart> check(QueryPart part) {
@@ -265,8 +265,7 @@ final class ViewAttempt {
 
     /** Several groups may return the same distinct value. */
     private static void addIfNew(ViewReply.Row row, List<ViewReply.Row> rows) {
-        if (rows.isEmpty()
-                || !Arrays.equals(row.position(), rows.get(rows.size() - 1).position())) {
+        if (rows.isEmpty() || !Arrays.equals(row.position(), rows.getLast().position())) {
             rows.add(row);
         }
     }

@@ -169,7 +169,7 @@ public final class ViewReader<Value> {
             public void run() {
                 router.ask(
                                 deadline.remaining(),
-                                (layout, remaining) -> new ViewAttempt(
+                                (layout, _) -> new ViewAttempt(
                                                 router.node(), key, name, version, layout, options, deadline)
                                         .run(query))
                         .whenComplete((value, failure) -> {

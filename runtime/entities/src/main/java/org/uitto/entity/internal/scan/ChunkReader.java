@@ -65,7 +65,7 @@ public record ChunkReader(EntityNode node, Opened opened, String subject, Durati
                     return List.of(page);
                 })
                 .watchTermination((notUsed, done) -> {
-                    CompletionStageConverter.direct(done).whenComplete((any, failure) -> {
+                    CompletionStageConverter.direct(done).whenComplete((_, _) -> {
                         isClosed.set(true);
                         opened.scanner()
                                 .tell(new Fetch(

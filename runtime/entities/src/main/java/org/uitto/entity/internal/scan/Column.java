@@ -32,9 +32,9 @@ public record Column(String name, List<String> types, int integerDigits, int sca
 
     /** Returns the type to use, without its parameters. */
     public String type() {
-        return types.isEmpty() || (types.get(0).equals(DECIMAL) && (long) integerDigits + scale > MAX_DIGITS)
+        return types.isEmpty() || (types.getFirst().equals(DECIMAL) && (long) integerDigits + scale > MAX_DIGITS)
                 ? TEXT
-                : types.get(0);
+                : types.getFirst();
     }
 
     /** Returns a column that holds the values of both, such as those of two groups, or of two classes. */

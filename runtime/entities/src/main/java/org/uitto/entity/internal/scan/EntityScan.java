@@ -76,9 +76,9 @@ public final class EntityScan {
     public EntityScan(Function<EntityTypeKey<?>, EntityTypeRouter> routers, List<EntityTypeKey<?>> keys) {
         this.routers = routers;
         this.keys = List.copyOf(keys);
-        EntityTypeRouter first = routers.apply(keys.get(0));
+        EntityTypeRouter first = routers.apply(keys.getFirst());
         this.node = first.node();
-        this.client = new RebuildClient(first, keys.get(0));
+        this.client = new RebuildClient(first, keys.getFirst());
     }
 
     /** Streams all entities. It fails if a state is released before its end. */
@@ -89,7 +89,7 @@ public final class EntityScan {
     /** Like {@link #all}, for the entities that have a row in a range of a view. Each group is in the view's order. */
     public Source<Page, NotUsed> selected(Format format, String view, ViewRange range) {
         return Source.lazyCompletionStage(() -> plan(view, ViewRequest.LATEST, range))
-                .mapMaterializedValue(any -> NotUsed.getInstance())
+                .mapMaterializedValue(_ -> NotUsed.getInstance())
                 .flatMapConcat(logs ->
                         Source.from(logs).flatMapConcat(parts -> scan(parts, format, client.timeout, progressIn(logs))))
                 .map(Positioned::page);
@@ -109,7 +109,7 @@ public final class EntityScan {
                 .mapConcat(logs -> logs)
                 .flatMapConcat(parts -> lazily(() -> open(parts, Format.RECORDS)
                         .thenApply(opened -> new ChunkReader(
-                                        node, opened, keys.get(0).name(), ChunkReader.SHORT_SILENCE)
+                                        node, opened, keys.getFirst().name(), ChunkReader.SHORT_SILENCE)
                                 .pages(parts.size()))))
                 .mapConcat(chunk -> decode(
                         (ScanMessage.StatePage) reader.apply(chunk.bytes()).value(codec), codec))
@@ -138,7 +138,8 @@ public final class EntityScan {
     public CompletionStage<List<String>> logs() {
         return plan("", ViewRequest.LATEST, ViewRange.ALL)
                 .thenApply(logs -> logs.stream()
-                        .map(parts -> node.raftGroupOf(parts.get(0).selection().group()))
+                        .map(parts ->
+                                node.raftGroupOf(parts.getFirst().selection().group()))
                         .toList());
     }
 
@@ -147,14 +148,14 @@ public final class EntityScan {
         return StageResults.all(keys.stream()
                         .map(key -> routers.apply(key)
                                 .count(client.timeout)
-                                .thenCompose(count -> routers.apply(key).confirm(client.timeout)))
+                                .thenCompose(_ -> routers.apply(key).confirm(client.timeout)))
                         .toList())
                 .thenApply(layouts -> {
                     Map<String, List<Part>> byLog = new LinkedHashMap<>();
                     for (int i = 0; i < keys.size(); i++) {
                         for (SliceRange slices : layouts.get(i).ranges()) {
                             String group = slices.groupOf(keys.get(i));
-                            byLog.computeIfAbsent(node.raftGroupOf(group), first -> new ArrayList<>())
+                            byLog.computeIfAbsent(node.raftGroupOf(group), _ -> new ArrayList<>())
                                     .add(new Part(
                                             keys.get(i),
                                             new Selection(
@@ -191,7 +192,7 @@ public final class EntityScan {
                             .takeWhile(Position::isBeforeEnd)
                             .flatMapConcat(this::restOfGroup);
                 })
-                .mapMaterializedValue(any -> NotUsed.getInstance());
+                .mapMaterializedValue(_ -> NotUsed.getInstance());
     }
 
     /** The progress of a scan that resumes. Used by one stream. */
@@ -214,10 +215,10 @@ public final class EntityScan {
 
     /** Scans the rest of the group at a position, or a part of that. It fails only if no state can be held. */
     private Source<Page, ?> restOfGroup(Position position) {
-        EntityTypeKey<?> key = keys.get(0);
+        EntityTypeKey<?> key = keys.getFirst();
         return lazily(() -> !position.isBeforeEnd()
                 ? completedFuture(Source.<Page>empty())
-                : routers.apply(key).ask(client.timeout, (layout, remaining) -> {
+                : routers.apply(key).ask(client.timeout, (layout, _) -> {
                     SliceRange owner = layout.ranges().stream()
                             .filter(range -> range.contains(position.slice))
                             .findFirst()
@@ -236,9 +237,9 @@ public final class EntityScan {
                                             parts,
                                             opened,
                                             ChunkReader.SHORT_SILENCE,
-                                            (part, slice) -> (double) slice / EntityTypeKey.SLICES)
+                                            (_, slice) -> (double) slice / EntityTypeKey.SLICES)
                                     .map(position::advance)
-                                    .onErrorComplete(failure ->
+                                    .onErrorComplete(_ ->
                                             position.failureCount.incrementAndGet() <= MAX_RESUMES_WITHOUT_PROGRESS));
                 }));
     }
@@ -255,13 +256,13 @@ public final class EntityScan {
 
     /** Holds the states on a follower, or else on the leader, where a lease read goes. */
     private CompletionStage<Opened> open(List<Part> parts, Format format) {
-        return open(parts, format, true).exceptionallyCompose(failure -> open(parts, format, false));
+        return open(parts, format, true).exceptionallyCompose(_ -> open(parts, format, false));
     }
 
     private CompletionStage<Opened> open(List<Part> parts, Format format, boolean needsFollower) {
         List<Selection> selections = parts.stream().map(Part::selection).toList();
         return client.asOperator(token -> node.<Opened>query(
-                selections.get(0).group(),
+                selections.getFirst().group(),
                 needsFollower ? Consistency.linearizable() : Consistency.lease(),
                 replyTo -> new Open<>(selections, format, needsFollower, token, replyTo),
                 needsFollower ? FOLLOWER_TIMEOUT : client.timeout));
@@ -270,7 +271,7 @@ public final class EntityScan {
     private Source<Positioned, NotUsed> pages(
             List<Part> parts, Opened opened, Duration maxSilence, BiFunction<Part, Integer, Double> progress) {
         Moment moment = new Moment(
-                node.raftGroupOf(parts.get(0).selection().group()),
+                node.raftGroupOf(parts.getFirst().selection().group()),
                 opened.text(),
                 Instant.ofEpochMilli(opened.timeMillis()));
         return new ChunkReader(node, opened, moment.group(), maxSilence)

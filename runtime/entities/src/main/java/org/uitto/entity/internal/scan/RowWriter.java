@@ -56,7 +56,7 @@ final class RowWriter {
         }
         boolean hasFields = ClassModel.of(type).isObject() && !Throwable.class.isAssignableFrom(type);
         if (hasFields && type != declared) {
-            row.add("class", entity -> type.getName(), ColumnWriter.of(String.class));
+            row.add("class", _ -> type.getName(), ColumnWriter.of(String.class));
         }
         if (hasFields) {
             row.addFieldsOf(type, state, Set.of());

@@ -53,8 +53,8 @@ public final class Scanner {
      * @param computation runs on another thread, and may throw a {@link RejectionException}
      */
     public static Opened ofResult(List<HeldEntities> held, Supplier<byte[]> computation) {
-        EntityNode node = held.get(0).type().node();
-        ChunkWriter.Pages result = (selection, lengthBytes) -> {
+        EntityNode node = held.getFirst().type().node();
+        ChunkWriter.Pages result = (_, _) -> {
             Chunk page = new Chunk(Status.FOUND, "", 0, computation.get(), End.SELECTION, 0, List.of());
             held.forEach(HeldEntities::close);
             return page;
@@ -69,10 +69,10 @@ public final class Scanner {
         Behavior<Fetch> behavior = Behaviors.setup(context -> {
             context.setReceiveTimeout(MAX_SILENCE, new Fetch(Fetch.CLOSE, secret, system.ignoreRef()));
             return Behaviors.receive(Fetch.class)
-                    .onMessage(Fetch.class, fetch -> !fetch.secret().equals(secret), fetch -> Behaviors.unhandled())
-                    .onMessage(Fetch.class, fetch -> fetch.number() == Fetch.CLOSE, fetch -> Behaviors.stopped())
+                    .onMessage(Fetch.class, fetch -> !fetch.secret().equals(secret), _ -> Behaviors.unhandled())
+                    .onMessage(Fetch.class, fetch -> fetch.number() == Fetch.CLOSE, _ -> Behaviors.stopped())
                     .onMessage(Fetch.class, new Scanner(system, writer)::onFetch)
-                    .onSignal(PostStop.class, stopped -> {
+                    .onSignal(PostStop.class, _ -> {
                         writer.close();
                         return Behaviors.same();
                     })
@@ -90,8 +90,7 @@ public final class Scanner {
         Executor executor = system.dispatchers().lookup(DispatcherSelector.blocking());
         while (chunks.lastKey() < fetch.number()) {
             chunks.put(
-                    chunks.lastKey() + 1,
-                    chunks.lastEntry().getValue().thenApplyAsync(before -> writer.next(), executor));
+                    chunks.lastKey() + 1, chunks.lastEntry().getValue().thenApplyAsync(_ -> writer.next(), executor));
         }
         CompletableFuture<Chunk> reply =
                 Objects.requireNonNull(chunks.get(fetch.number())).copy();

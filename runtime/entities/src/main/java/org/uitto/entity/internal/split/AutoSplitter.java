@@ -50,7 +50,7 @@ public final class AutoSplitter {
         } else if (groups.isEmpty()) {
             scheduleSample();
         }
-        return groups.computeIfAbsent(number, added -> new Watched(new GroupUsage(), new AutoSplitPolicy(settings)))
+        return groups.computeIfAbsent(number, _ -> new Watched(new GroupUsage(), new AutoSplitPolicy(settings)))
                 .usage();
     }
 
@@ -87,10 +87,10 @@ public final class AutoSplitter {
     private void split(SliceRange range, Decision decision) {
         String group = range.groupOf(key);
         isSplitting = true;
-        var unused = new SplitRequest(router, key, layout -> decision.firstSlice(), SPLIT_TIMEOUT)
+        var unused = new SplitRequest(router, key, _ -> decision.firstSlice(), SPLIT_TIMEOUT)
                 .onlyIf(layout -> requireAllowed(layout, range))
                 .run()
-                .whenComplete((created, failure) -> {
+                .whenComplete((_, failure) -> {
                     isSplitting = false;
                     if (failure == null) {
                         LOG.info(

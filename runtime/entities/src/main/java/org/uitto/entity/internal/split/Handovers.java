@@ -17,7 +17,7 @@ public final class Handovers {
 
     /** Returns the initial state of a new group. It never completes if the parent has no replica here that has the state. */
     public synchronized CompletionStage<InheritedState> initialStateOf(int group) {
-        return states.computeIfAbsent(group, number -> new CompletableFuture<>());
+        return states.computeIfAbsent(group, _ -> new CompletableFuture<>());
     }
 
     /** Forgets the initial state of a group whose split has ended. A parent that this node has left never releases it. */
@@ -37,8 +37,7 @@ public final class Handovers {
         }
         if (handover != null) {
             // Replaces an earlier offer, whose store is closed if the parent has restarted.
-            states.computeIfAbsent(group, unused -> new CompletableFuture<>())
-                    .obtrudeValue(committed.withState(handover));
+            states.computeIfAbsent(group, _ -> new CompletableFuture<>()).obtrudeValue(committed.withState(handover));
         }
     }
 }

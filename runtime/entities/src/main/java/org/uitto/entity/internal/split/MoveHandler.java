@@ -120,7 +120,7 @@ public final class MoveHandler {
                     .thenApplyAsync(
                             bytes -> new MoveCommand.Size(entities.count(), bytes, ReleaseId.of(context.system())),
                             blocking)
-                    .whenComplete((measured, failure) -> {
+                    .whenComplete((_, _) -> {
                         sizeExpiryNanos = 2 * platform.nanoTime() - startNanos;
                         isSizeKnown = true;
                     });

@@ -207,14 +207,14 @@ public final class MoveRequest {
                             return catalog.parts().isEmpty()
                                     ? completedFuture(false)
                                     : MoveVoters.require(node, voters, group, ofLog.keySet())
-                                            .thenApply(done -> false);
+                                            .thenApply(_ -> false);
                         }));
     }
 
     private CompletionStage<Map<String, String>> votersIfFit(String group) {
         return node.checks()
                 .moves()
-                .votersIfFit(node.raftGroupOf(group), node.logOf(group).map(shared -> group));
+                .votersIfFit(node.raftGroupOf(group), node.logOf(group).map(_ -> group));
     }
 
     private Split splitFor(GroupLayout layout, Map<String, String> voters, MoveCommand.Size size) {
@@ -240,9 +240,9 @@ public final class MoveRequest {
             // A log takes no name twice, so the move starts again with the next number.
             awaitedId = 0;
             recorded = recorded.thenCompose(
-                    planned -> record(split.cancelled(group + " was retired with an earlier type of this name")));
+                    _ -> record(split.cancelled(group + " was retired with an earlier type of this name")));
         }
-        return recorded.thenApply(current -> Optional.empty());
+        return recorded.thenApply(_ -> Optional.empty());
     }
 
     private CompletionStage<GroupLayout> record(Split split) {

@@ -60,9 +60,9 @@ record MoveSteps(EntityNode node, EntityTypeKey<?> key, Split split) {
                                 .map(log -> node.checks()
                                         .moves()
                                         .requireAttached(log, group())
-                                        .thenCompose(done -> node.addPart(log, group())))
+                                        .thenCompose(_ -> node.addPart(log, group())))
                                 .orElseGet(() -> node.checks().isReadyForCopy(from, group())));
-        return isStarted.thenCompose(started -> started ? progress().thenApply(empty -> true) : completedFuture(false));
+        return isStarted.thenCompose(started -> started ? progress().thenApply(_ -> true) : completedFuture(false));
     }
 
     private CompletionStage<MoveCommand.Progress> progress() {

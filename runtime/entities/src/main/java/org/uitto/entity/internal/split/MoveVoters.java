@@ -53,7 +53,7 @@ final class MoveVoters {
                                                 .thenCompose(isInUse -> isInUse
                                                         ? require(node, ofType.keySet(), to, ofGroup.keySet())
                                                         : checks.addVoters(to, ofType))
-                                                .thenApply(done -> false))));
+                                                .thenApply(_ -> false))));
     }
 
     private static CompletionStage<Boolean> hasOtherTypes(EntityNode node, String group, String part) {
@@ -72,7 +72,7 @@ final class MoveVoters {
                 .nodes()
                 .status(TIMEOUT)
                 .thenApply(status -> status.filter(nodes -> zoneCount(nodes, after) < zoneCount(nodes, before))
-                        .map(nodes -> "voters in fewer zones"));
+                        .map(_ -> "voters in fewer zones"));
     }
 
     private static long zoneCount(NodesStatus status, Set<String> voters) {

@@ -103,7 +103,7 @@ public final class SliceReconciler implements SliceOwners {
         if (logs.isEmpty() || own.isEmpty() || own.contains(running.last())) {
             return Optional.empty();
         }
-        int number = own.get(own.size() - 1);
+        int number = own.getLast();
         NavigableSet<Integer> numbers = new TreeSet<>(running.tailSet(number, true));
         layout(Consistency.local()).stream()
                 .flatMap(layout -> layout.splits().stream())
@@ -169,7 +169,7 @@ public final class SliceReconciler implements SliceOwners {
                 firstSlice,
                 parent.endSlice(),
                 Phase.PLANNED,
-                Map.of("0.recovered", contacts.get(0))));
+                Map.of("0.recovered", contacts.getFirst())));
     }
 
     /** A parent keeps its outdated copy while the new group does not reply, because that copy may be the last one. */
@@ -308,6 +308,6 @@ public final class SliceReconciler implements SliceOwners {
     }
 
     private <T> Optional<T> await(CompletionStage<T> reply) {
-        return platform.join(reply.handle((value, failure) -> Optional.ofNullable(value)));
+        return platform.join(reply.handle((value, _) -> Optional.ofNullable(value)));
     }
 }

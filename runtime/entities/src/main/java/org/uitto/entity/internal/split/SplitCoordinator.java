@@ -105,7 +105,7 @@ public final class SplitCoordinator {
                 .thenCompose(next -> next.map(
                                 phase -> record(phase == Phase.CANCELLED ? cancelled(split) : split.in(phase)))
                         .orElse(completedFuture(false)))
-                .whenComplete((hasAdvanced, failure) -> onStepEnded(split, failure));
+                .whenComplete((_, failure) -> onStepEnded(split, failure));
     }
 
     /** Does the work of the split's phase, and returns the next phase once that is complete. */
@@ -123,12 +123,12 @@ public final class SplitCoordinator {
             case CUT ->
                 split.isMove()
                         ? checkCopy(parent, split)
-                        : cut(parent, split).thenCompose(isCut -> checkSnapshots(parent, group));
+                        : cut(parent, split).thenCompose(_ -> checkSnapshots(parent, group));
             case RELEASING ->
                 then(
                         release(parent, split)
-                                .thenCompose(isReleased ->
-                                        isFinished(node.raftGroupOf(parent), node.raftGroupOf(group), elapsed)),
+                                .thenCompose(
+                                        _ -> isFinished(node.raftGroupOf(parent), node.raftGroupOf(group), elapsed)),
                         Phase.DONE);
             case DONE, CANCELLED -> completedFuture(Optional.empty());
         };
@@ -214,7 +214,7 @@ public final class SplitCoordinator {
     private CompletionStage<Boolean> isFinished(String parent, String group, Duration elapsed) {
         SplitChecks checks = node.checks();
         if (elapsed.compareTo(RELEASE_TIMEOUT) > 0) {
-            return checks.inheritVersion(parent, group).handle((hasVersion, failure) -> true);
+            return checks.inheritVersion(parent, group).handle((_, _) -> true);
         }
         return checks.isTakingSnapshot(parent)
                 .thenCompose(isTaking -> isTaking ? completedFuture(false) : checks.inheritVersion(parent, group));
@@ -240,7 +240,7 @@ public final class SplitCoordinator {
                         Consistency.linearizable(),
                         replyTo -> new SplitCommand.CountSlices<>(split.endSlice(), replyTo),
                         REQUEST_TIMEOUT)
-                .thenApply(count -> false)
+                .thenApply(_ -> false)
                 .exceptionallyCompose(
                         failure -> EntityTypeRouter.isMoved(failure) ? completedFuture(true) : failedFuture(failure));
     }

@@ -93,7 +93,7 @@ public final class SplitHandler {
     public Effect<EntityEvent, EntityTable> onRelease(EntityTable entities, SplitCommand.ReleaseSlices<?> release) {
         EntityTable handover = entities.splitState().handover();
         return handover != null && handover.rangeOrAll().number() == release.group()
-                ? effects.persist(new SlicesReleased(release.group())).thenReply(release.replyTo(), after -> true)
+                ? effects.persist(new SlicesReleased(release.group())).thenReply(release.replyTo(), _ -> true)
                 : effects.reply(release.replyTo(), true);
     }
 
@@ -144,7 +144,7 @@ public final class SplitHandler {
                 && range.endSlice() == split.endSlice()
                 && entities.splitState().handover() == null) {
             return effects.persist(new SlicesMoved(split.number(), split.firstSlice(), split.endSlice()))
-                    .thenReply(move.replyTo(), after -> true);
+                    .thenReply(move.replyTo(), _ -> true);
         }
         return effects.reply(move.replyTo(), isParent && range.endSlice() <= split.firstSlice());
     }
@@ -169,7 +169,7 @@ public final class SplitHandler {
                         || !handover.mailboxOf(id).isEmpty()
                         || MessageTable.hasMessages(handover.rows()));
         return effects.persist(isHeld ? new EntityEvent.HandoverErased(id) : new EntityEvent.Erased(id))
-                .thenReply(erase.replyTo(), after -> true);
+                .thenReply(erase.replyTo(), _ -> true);
     }
 
     private void requireVersionFor(Split split, EntityTable entities) {

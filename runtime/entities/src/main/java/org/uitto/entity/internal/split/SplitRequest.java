@@ -37,7 +37,7 @@ public final class SplitRequest {
     private final CompletableFuture<EntityGroup> result = new CompletableFuture<>();
 
     // Steps run one after another, on any thread.
-    private volatile Consumer<GroupLayout> precondition = layout -> {};
+    private volatile Consumer<GroupLayout> precondition = _ -> {};
     private volatile int slice = UNKNOWN;
     private volatile int proposedNumber = UNKNOWN;
     private volatile String progress = "its first group has not replied";
@@ -69,7 +69,7 @@ public final class SplitRequest {
 
     private void step() {
         if (!result.isDone()) {
-            router.refresh().thenCompose(this::advance).whenComplete((done, failure) -> onStepEnded(failure));
+            router.refresh().thenCompose(this::advance).whenComplete((_, failure) -> onStepEnded(failure));
         }
     }
 

@@ -146,7 +146,7 @@ public final class DiskStore implements StoredRows.Source {
                 ? value
                 : readNow(
                         idOrRow,
-                        view -> loaded.read(view, List.of(idOrRow)).get(0).getValue());
+                        view -> loaded.read(view, List.of(idOrRow)).getFirst().getValue());
     }
 
     EntityPage page(DiskRecords records, PageQuery query) {
@@ -181,7 +181,7 @@ public final class DiskStore implements StoredRows.Source {
     @Override
     public <T> CompletableFuture<T> query(Function<StoreView, T> query) {
         return CompletableFuture.supplyAsync(() -> copy.read(query), provider.readExecutor())
-                .whenComplete((result, failure) -> {
+                .whenComplete((_, failure) -> {
                     if (failure != null) {
                         report(StoreException.of(failure));
                     }
@@ -277,7 +277,7 @@ public final class DiskStore implements StoredRows.Source {
                     setup.replica().execute(() -> onWritten(table, written));
                     return then.apply(written);
                 })
-                .whenComplete((result, failure) -> {
+                .whenComplete((_, failure) -> {
                     // Commands would wait forever for a write that has failed, whatever the cause.
                     if (failure != null
                             && (!isWritten.get() || StageFailures.causeOf(failure) instanceof StoreException)) {
@@ -288,8 +288,8 @@ public final class DiskStore implements StoredRows.Source {
 
     /** Writes the committed state, and removes its erased entities from the files. Later writes do not wait for that. */
     CompletionStage<Void> purge(EntityTable table) {
-        return write(table, written -> copy.purgeInBackground())
-                .thenCompose(purge -> purge.whenComplete((done, failure) -> {
+        return write(table, _ -> copy.purgeInBackground())
+                .thenCompose(purge -> purge.whenComplete((_, failure) -> {
                     if (failure != null) {
                         report(StoreException.of(failure));
                     }

@@ -132,7 +132,7 @@ public class EntityRecord {
         if (deferred != null) {
             try {
                 form = deferred.compute();
-            } catch (RuntimeException e) {
+            } catch (RuntimeException _) {
                 return deferred.asFailed(entityId);
             }
         }
@@ -205,7 +205,7 @@ public class EntityRecord {
         try {
             return bytesOf(form(), codec).hasBytesOf(bytesOf(other.form(), codec))
                     || valueOf(form(), codec).equals(valueOf(other.form(), codec));
-        } catch (KryoSerializationException e) {
+        } catch (KryoSerializationException _) {
             return false;
         }
     }

@@ -134,7 +134,7 @@ public final class EntityStore implements StateStore<EntityTable> {
         return filled.thenCompose(table -> store.copy.submit(() -> usesDisk
                         ? opener.complete(table, host.newRecovery(differences))
                         : HeapCopier.copyOf(table, setup().roomCheck())))
-                .whenComplete((table, failure) -> {
+                .whenComplete((_, failure) -> {
                     if (failure != null || !usesDisk) {
                         store.copy.close();
                     }
@@ -195,7 +195,7 @@ public final class EntityStore implements StateStore<EntityTable> {
             try {
                 host.addRequiredKeys(table, each, add);
             } catch (
-                    RuntimeException e) { // The handler of a malformed command fails in the same way, which rejects it.
+                    RuntimeException _) { // The handler of a malformed command fails in the same way, which rejects it.
             }
         }
         return keys;
@@ -237,7 +237,7 @@ public final class EntityStore implements StateStore<EntityTable> {
                     .warn(
                             "The snapshots of {} copy all its entities from the disk store to the heap, because the group is not upgraded. Update all nodes, then run \"uitto upgrade\".",
                             setup().group());
-            return store.write(table, written -> {
+            return store.write(table, _ -> {
                 store.copy.purge();
                 return Saved.of(HeapCopier.copyOf(table, setup().roomCheck()));
             });
@@ -261,7 +261,7 @@ public final class EntityStore implements StateStore<EntityTable> {
                 .store()
                 .write(
                         table,
-                        written -> HeapCopier.sampleOf(
+                        _ -> HeapCopier.sampleOf(
                                 table, number / EntityTypeKey.SLICES, Math.floorMod(number, EntityTypeKey.SLICES)));
     }
 

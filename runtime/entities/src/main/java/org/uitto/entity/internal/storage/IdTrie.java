@@ -202,7 +202,7 @@ public final class IdTrie<V> implements PersistentEntityIdMap<V> {
 
     @Override
     public void forEachUnsharedId(PersistentEntityIdMap<V> other, Consumer<String> visitor) {
-        visit(root, ((IdTrie<V>) other).root, (id, value) -> visitor.accept(id));
+        visit(root, ((IdTrie<V>) other).root, (id, _) -> visitor.accept(id));
     }
 
     /** Skips the nodes that are also below {@code other}, which is at the same position in another trie. */

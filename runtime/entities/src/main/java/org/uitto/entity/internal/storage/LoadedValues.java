@@ -75,7 +75,7 @@ final class LoadedValues {
         }
         long writesBefore = writeCount;
         return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> () -> {
+                .thenApply(_ -> () -> {
                     if (writeCount
                             == writesBefore) { // Otherwise a value may be older than a change that was forgotten.
                         if (heapBytes > store.shareBytes()) {

@@ -30,7 +30,7 @@ public final class MoveSizer {
         CompletionStage<?> written = committed.isOnDisk()
                 ? committed.disk().store().write(committed, write -> write)
                 : CompletableFuture.completedFuture(true);
-        return written.thenApplyAsync(done -> new MoveSizer().sizeOf(committed, views), blocking);
+        return written.thenApplyAsync(_ -> new MoveSizer().sizeOf(committed, views), blocking);
     }
 
     private long sizeOf(EntityTable table, ViewFunctions views) {

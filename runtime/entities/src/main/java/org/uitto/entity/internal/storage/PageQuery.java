@@ -53,7 +53,7 @@ public record PageQuery(int firstSlice, int endSlice, Optional<String> after, in
         }
 
         EntityPage build() {
-            return new EntityPage(ids, hasMore ? Optional.of(ids.get(ids.size() - 1)) : Optional.empty());
+            return new EntityPage(ids, hasMore ? Optional.of(ids.getLast()) : Optional.empty());
         }
     }
 }

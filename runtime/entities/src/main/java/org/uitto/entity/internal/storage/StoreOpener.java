@@ -93,7 +93,7 @@ final class StoreOpener {
             for (Row row : page) {
                 table = writtenIfFull(retry.apply(table, EntityKeys.idOf(row.key())));
             }
-            page = failed(table, page.get(page.size() - 1).key().next());
+            page = failed(table, page.getLast().key().next());
         }
         return table.trimmed(store.writer.write(table));
     }

@@ -59,7 +59,7 @@ record StoredIds(List<List<String>> bySlice, boolean isComplete) {
             for (Iterator<String> each = records.changes().idsFrom(slice, query.startIn(slice));
                     each.hasNext() && !changed.hasMore(); ) {
                 String id = each.next();
-                if (isPartial && id.compareTo(stored.get(stored.size() - 1)) > 0) {
+                if (isPartial && id.compareTo(stored.getLast()) > 0) {
                     break;
                 } else if (Objects.requireNonNull(records.changes().find(slice, id)).record == null) {
                     ids.remove(id);

@@ -38,8 +38,7 @@ final class StoredTimers implements Iterator<Optional<EntityTimerDeadline>> {
         if (page.isEmpty() && reading != null && reading.isDone() && !reading.isCompletedExceptionally()) {
             List<Row> rows = reading.join();
             page.addAll(rows);
-            reading =
-                    rows.isEmpty() ? null : read(rows.get(rows.size() - 1).key().next());
+            reading = rows.isEmpty() ? null : read(rows.getLast().key().next());
         }
         return Optional.ofNullable(page.poll()).map(row -> EntityKeys.timerOf(row.key(), row.value()));
     }

@@ -150,7 +150,7 @@ public final class NestedBehaviorTimers<Command, State> {
     private static long millis(Instant time) {
         try {
             return time.toEpochMilli();
-        } catch (ArithmeticException e) {
+        } catch (ArithmeticException _) {
             return time.getEpochSecond() < 0 ? 0 : Long.MAX_VALUE;
         }
     }

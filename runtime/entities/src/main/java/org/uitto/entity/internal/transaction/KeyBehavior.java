@@ -13,7 +13,7 @@ public final class KeyBehavior extends ReplicatedBehavior<Transact.Echo, String,
     private KeyBehavior() {}
 
     public static Entity<Transact.Echo, ?> entity() {
-        return Entity.of(EntityTypeKey.create(Transact.Echo.class, Transact.KEYS_TYPE), context -> new KeyBehavior());
+        return Entity.of(EntityTypeKey.create(Transact.Echo.class, Transact.KEYS_TYPE), _ -> new KeyBehavior());
     }
 
     @Override
@@ -23,11 +23,11 @@ public final class KeyBehavior extends ReplicatedBehavior<Transact.Echo, String,
 
     @Override
     protected CommandHandler<Transact.Echo, String, String> commandHandler() {
-        return (state, echo) -> Effect().reply(echo.replyTo(), echo.reply());
+        return (_, echo) -> Effect().reply(echo.replyTo(), echo.reply());
     }
 
     @Override
     protected EventHandler<String, String> eventHandler() {
-        return (state, event) -> state;
+        return (state, _) -> state;
     }
 }

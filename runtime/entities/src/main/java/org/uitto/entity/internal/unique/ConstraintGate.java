@@ -45,7 +45,7 @@ public final class ConstraintGate implements EntityTypeRouter.Gate {
     private ConstraintGate(EntityTypeRouter router, List<Unique<?>> declared, ActorRef<Object> destination) {
         this.router = router;
         this.node = router.node();
-        this.group = declared.get(0).typeKey().group();
+        this.group = declared.getFirst().typeKey().group();
         this.declared = declared;
         this.destination = destination;
         this.buffer = new CommandRouter(node.system(), group, node::nanoTime, this::check, () -> completedFuture(true));
@@ -77,7 +77,7 @@ public final class ConstraintGate implements EntityTypeRouter.Gate {
 
     private void checkFrom(int index) {
         if (index == declared.size()) {
-            buffer.open(List.of(destination), command -> -1);
+            buffer.open(List.of(destination), _ -> -1);
             return;
         }
         Unique<?> constraint = declared.get(index);
@@ -97,7 +97,7 @@ public final class ConstraintGate implements EntityTypeRouter.Gate {
                     } else {
                         CompletionStage<?> remedy =
                                 reply.needsOtherLeader() ? takeLeadership(reply.problem()) : completedFuture(false);
-                        remedy.whenComplete((done, ignored) -> retry(ErrorCode.UNIQUE_UNDECLARED.attachTo(
+                        remedy.whenComplete((_, _) -> retry(ErrorCode.UNIQUE_UNDECLARED.attachTo(
                                 new ReplicationException.UniqueUnavailable(reply.problem()))));
                     }
                 });

@@ -15,7 +15,7 @@ final class FunctionFailures {
     private boolean hasUnnamed;
 
     void add(Unique<?> constraint, String entityId, String error) {
-        Map<String, String> named = errors.computeIfAbsent(constraint, absent -> new LinkedHashMap<>());
+        Map<String, String> named = errors.computeIfAbsent(constraint, _ -> new LinkedHashMap<>());
         if (named.size() < MAX_NAMED) {
             named.put(entityId, error);
         } else {

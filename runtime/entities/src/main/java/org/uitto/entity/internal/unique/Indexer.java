@@ -294,7 +294,7 @@ final class Indexer {
             }
             List<String> absent =
                     ids.stream().filter(id -> recordOf(table, id) == null).toList();
-            String last = index(table, update, absent).orElse(ids.get(ids.size() - 1));
+            String last = index(table, update, absent).orElse(ids.getLast());
             return commit(
                     table, update, () -> listRows(UniqueRows.keysOf(last).next().bytes()));
         });

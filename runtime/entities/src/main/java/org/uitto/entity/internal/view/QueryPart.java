@@ -113,7 +113,7 @@ public final class QueryPart {
                 }
                 int end = KeyCodec.endOfPart(bytes, offset);
                 Object value =
-                        KeyCodec.decode(Arrays.copyOfRange(bytes, offset, end)).get(0);
+                        KeyCodec.decode(Arrays.copyOfRange(bytes, offset, end)).getFirst();
                 if (end == bytes.length && value instanceof String text && text.endsWith("\0")) {
                     value = text.substring(0, text.length() - 1); // AFTER_ALL has made the terminator an escaped NUL.
                 }
@@ -121,7 +121,7 @@ public final class QueryPart {
                 offset = end;
             }
             return Collections.unmodifiableList(parts);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             return List.of(); // The upper bound of startingWith, or a forged cursor.
         }
     }
@@ -134,7 +134,7 @@ public final class QueryPart {
     /** Returns the rows that have a part after any of {@code starts}, which are among {@link #preceding}. */
     public static ViewRange rowsAfter(List<byte[]> starts) {
         return starts.size() == 1
-                ? new ViewRange(starts.get(0), NOT_NULL.from(), NOT_NULL.until(), false)
+                ? new ViewRange(starts.getFirst(), NOT_NULL.from(), NOT_NULL.until(), false)
                 : NOT_NULL.merging(starts);
     }
 
@@ -160,7 +160,7 @@ public final class QueryPart {
                 positions.stream().map(this::kindIn).filter(Objects::nonNull).toList();
         if (found.stream().map(Kind::type).distinct().count() == 1
                 && found.stream().anyMatch(place.kind::isConfusedWith)) {
-            String actual = found.get(0).description();
+            String actual = found.getFirst().description();
             throw new ReplicationException.Rejected("A query of view " + viewName + " has " + place.kind.description()
                     + " as part " + (place.index + 1) + " of the key, but the rows have " + actual
                     + " there. Parts of different kinds are never equal, so it would select all rows or none. Pass "

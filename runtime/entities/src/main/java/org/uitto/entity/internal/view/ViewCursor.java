@@ -143,7 +143,7 @@ public record ViewCursor(ViewRange range, byte[] position, List<Integer> done, L
                     return new ViewCursor(range, ViewKeys.concat(range.prefix(), rest), done, due);
                 }
             }
-        } catch (IllegalArgumentException | BufferUnderflowException e) {
+        } catch (IllegalArgumentException | BufferUnderflowException _) {
             throw invalid();
         }
         throw invalid();

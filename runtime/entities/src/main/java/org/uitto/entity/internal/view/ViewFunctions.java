@@ -119,7 +119,8 @@ public final class ViewFunctions {
         } catch (Throwable e) {
             return failed(entityId, "its state cannot be loaded: " + ApplicationExceptionPolicy.describe(e));
         }
-        return collect(entityId, function -> function.apply(copies.remove(0))).result(true);
+        return collect(entityId, function -> function.apply(copies.removeFirst()))
+                .result(true);
     }
 
     /** Returns the rows of an entity whose state is unknown. */
@@ -155,9 +156,7 @@ public final class ViewFunctions {
         int totalBytes = 0;
         Object previous = null;
         for (View.Row<?> row : rows) {
-            RestingValue bytes = row.value() == previous
-                    ? serialized.get(serialized.size() - 1).value()
-                    : codec.rest(row.value());
+            RestingValue bytes = row.value() == previous ? serialized.getLast().value() : codec.rest(row.value());
             previous = row.value();
             if (bytes.lengthBytes() > View.MAX_VALUE_BYTES) {
                 throw new ViewLimitException("The value of a row", bytes.lengthBytes(), View.MAX_VALUE_BYTES, "bytes");
@@ -214,7 +213,7 @@ public final class ViewFunctions {
 
         /** Rows of an entity often have the same value, also in different views. The heap then holds it once. */
         private RestingValue shared(RestingValue value) {
-            RestingValue last = values.isEmpty() ? value : values.get(values.size() - 1);
+            RestingValue last = values.isEmpty() ? value : values.getLast();
             return last.hasBytesOf(value) ? last : value;
         }
 
@@ -228,7 +227,7 @@ public final class ViewFunctions {
             return rowKeys.isEmpty()
                     ? EntityRows.NONE
                     : new EntityRows(
-                            views.get(0).typeKey().sliceOf(entityId),
+                            views.getFirst().typeKey().sliceOf(entityId),
                             rowKeys.toArray(byte[][]::new),
                             values.toArray(RestingValue[]::new),
                             exceededLimit,
@@ -239,7 +238,7 @@ public final class ViewFunctions {
     /** Returns whether a stored value is what the function has returned now, although its bytes or its schemas may differ. */
     public boolean isSame(StoredValue stored, RestingValue computed) {
         try {
-            Object value = stored.value(codec, omission -> {});
+            Object value = stored.value(codec, _ -> {});
             return codec.rest(value).hasBytesOf(computed) || value.equals(codec.wake(computed));
         } catch (Throwable e) {
             ApplicationExceptionPolicy.contain(e);

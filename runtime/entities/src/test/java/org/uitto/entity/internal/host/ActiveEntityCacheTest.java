@@ -39,10 +39,10 @@ class ActiveEntityCacheTest {
     private final ActiveEntityCache<String> cache = new ActiveEntityCache<>(
             SYSTEM,
             EntityTypeKey.create(String.class, "Note"),
-            actor -> new Note(),
+            _ -> new Note(),
             CODEC,
             MutableStateCopier.ofEntities(CODEC),
-            task -> {});
+            _ -> {});
 
     record Text(String text) {}
 
@@ -54,12 +54,12 @@ class ActiveEntityCacheTest {
 
         @Override
         protected CommandHandler<String, String, Text> commandHandler() {
-            return (state, command) -> Effect().persist(command);
+            return (_, command) -> Effect().persist(command);
         }
 
         @Override
         protected EventHandler<Text, String> eventHandler() {
-            return (state, event) -> new Text(event);
+            return (_, event) -> new Text(event);
         }
     }
 

@@ -36,7 +36,7 @@ class EarlyPassivationTest {
             actor -> actor.entityId().equals("signaled") ? new SignaledNote() : new Note(),
             CODEC,
             MutableStateCopier.ofEntities(CODEC),
-            task -> {});
+            _ -> {});
 
     private static class Note extends ReplicatedBehavior<String, String, String> {
         @Override
@@ -46,7 +46,7 @@ class EarlyPassivationTest {
 
         @Override
         protected CommandHandler<String, String, String> commandHandler() {
-            return (state, command) -> Effect().persist(command);
+            return (_, command) -> Effect().persist(command);
         }
 
         @Override
@@ -59,7 +59,7 @@ class EarlyPassivationTest {
         @Override
         protected SignalHandler<String> signalHandler() {
             return newSignalHandlerBuilder()
-                    .onSignal(ReplicaSignal.RecoveryCompleted.class, (state, signal) -> {})
+                    .onSignal(ReplicaSignal.RecoveryCompleted.class, (_, _) -> {})
                     .build();
         }
     }

@@ -139,7 +139,7 @@ class PlainRecordsTest {
                 followerState = follower.eventHandler().apply(followerState, event);
             }
             return List.of(
-                    ((Step.Reply) decision.steps().get(0)).message(),
+                    ((Step.Reply) decision.steps().getFirst()).message(),
                     decision.steps().size(),
                     decision.events(),
                     decision.isConsumed(),
@@ -212,7 +212,7 @@ class PlainRecordsTest {
             assertEquals(
                     read.toString(),
                     plain.send(id, new Get<>(SYSTEM.ignoreRef())).toString());
-            Current<Note> current = read.size() == 1 ? new Current<>(Optional.empty(), "") : cast(read.get(0));
+            Current<Note> current = read.size() == 1 ? new Current<>(Optional.empty(), "") : cast(read.getFirst());
 
             List<Object> expected = oracle.send(id, randomCommand(new Random(seed * 7_919L), current));
             List<Object> actual = plain.send(id, randomCommand(new Random(seed * 7_919L), current));
@@ -220,7 +220,7 @@ class PlainRecordsTest {
             assertEquals(expected.toString(), actual.toString());
             assertEquals(stored(oracle.state, id), stored(plain.state, id));
             assertEquals(stored(oracle.state, id), stored(plain.followerState, id));
-            outcomes.add(actual.get(0).getClass().getSimpleName());
+            outcomes.add(actual.getFirst().getClass().getSimpleName());
         }
 
         assertEquals(oracle.seenByViews, plain.seenByViews);
@@ -249,7 +249,7 @@ class PlainRecordsTest {
 
         Replaced<Note> reply =
                 cast(group.send("a", new Replace<>(Replace.ANY_VERSION, Optional.empty(), sent, SYSTEM.ignoreRef()))
-                        .get(0));
+                        .getFirst());
         assertEquals(List.of(note("y"), note("y")), List.of(sent, reply.value()));
         spoil(sent);
         spoil(reply.value());

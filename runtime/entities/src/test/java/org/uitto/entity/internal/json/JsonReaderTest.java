@@ -163,7 +163,7 @@ class JsonReaderTest {
 
     private static <T> T edited(T old, String json) {
         @SuppressWarnings("unchecked")
-        T value = (T) Objects.requireNonNull(new JsonReader(name -> Optional.empty())
+        T value = (T) Objects.requireNonNull(new JsonReader(_ -> Optional.empty())
                 .read(JsonParser.parse(json.replace('\'', '"')), DeclaredType.of(old.getClass()), old, "state"));
         return value;
     }

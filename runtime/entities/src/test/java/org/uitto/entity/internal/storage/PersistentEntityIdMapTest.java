@@ -184,7 +184,7 @@ class PersistentEntityIdMapTest {
 
         @Override
         public void forEachUnsharedId(PersistentEntityIdMap<EntityRecord> other, Consumer<String> visitor) {
-            map.forEachUnsharedId(((CountingSlice) other).map, visitor.andThen(id -> visits.incrementAndGet()));
+            map.forEachUnsharedId(((CountingSlice) other).map, visitor.andThen(_ -> visits.incrementAndGet()));
         }
     }
 

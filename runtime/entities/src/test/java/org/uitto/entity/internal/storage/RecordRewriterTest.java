@@ -337,7 +337,7 @@ class RecordRewriterTest {
         Release third = json(Json.class, "").openingSnapshotOf(second);
 
         assertFails(third, 0, "Restore its JacksonMigration");
-        third.writing(id -> new Json("new")).assertStates(id -> new Json("new"));
+        third.writing(_ -> new Json("new")).assertStates(_ -> new Json("new"));
     }
 
     @Test

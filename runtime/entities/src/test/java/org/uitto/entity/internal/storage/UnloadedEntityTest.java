@@ -39,8 +39,7 @@ class UnloadedEntityTest {
     /** The erasure of a sender does this, and loads only the sender. */
     @Test
     void aStashedMessageIsRemovedWithoutReadingItsReceiver() throws KryoSerializationException {
-        var handler =
-                Inside.eventHandler(Entity.of(KEY, context -> new Counter()).hostBehavior(SYSTEM));
+        var handler = Inside.eventHandler(Entity.of(KEY, _ -> new Counter()).hostBehavior(SYSTEM));
         EntityTable before = withUnreadableEntity()
                 .withMailboxAfter(new EntityEvent.Stashed(ID, 1, StoredValue.of(CODEC.rest("message"))));
         assertThrows(NullPointerException.class, () -> before.findOwned(KEY, ID));

@@ -191,8 +191,8 @@ class HandlerRunnerTest {
                     .thenReply(replyTo, after -> after.items.size());
         });
 
-        assertEquals(ITEMS, itemsIn(decision.events().get(0).event().event()));
-        assertEquals(ITEMS, itemsIn(decision.messages().get(0).message()));
+        assertEquals(ITEMS, itemsIn(decision.events().getFirst().event().event()));
+        assertEquals(ITEMS, itemsIn(decision.messages().getFirst().message()));
         assertEquals(ITEMS, itemsIn(((Step.Tell) decision.steps().get(0)).message()));
         assertEquals(0, ((Step.Reply) decision.steps().get(1)).message());
         assertEquals(List.of(), decision.state().items);
@@ -204,10 +204,10 @@ class HandlerRunnerTest {
         Subject subject = new Subject(given);
 
         var first = subject.handle(
-                (effects, cart, replyTo) -> effects.none().thenReply(replyTo, after -> new Items(alias.apply(after))));
-        subject.handle((effects, cart, replyTo) -> effects.persist(new Items(ITEMS)));
+                (effects, _, replyTo) -> effects.none().thenReply(replyTo, after -> new Items(alias.apply(after))));
+        subject.handle((effects, _, _) -> effects.persist(new Items(ITEMS)));
 
-        assertEquals(ITEMS, itemsIn(((Step.Reply) first.steps().get(0)).message()));
+        assertEquals(ITEMS, itemsIn(((Step.Reply) first.steps().getFirst()).message()));
     }
 
     @ParameterizedTest
@@ -221,16 +221,16 @@ class HandlerRunnerTest {
                 replies.add(reply);
             }
         };
-        Script script = (effects, cart, replyTo) ->
-                effects.none().thenRun((Cart after) -> replyTo.tell(new Items(after.items)));
+        Script script =
+                (effects, _, replyTo) -> effects.none().thenRun((Cart after) -> replyTo.tell(new Items(after.items)));
         subject.runner
                 .handle(subject.life, new Command(script, caller), "", event -> event)
                 .steps()
                 .forEach(HeldReplies::perform);
 
-        subject.handle((effects, cart, replyTo) -> effects.persist(new Items(ITEMS)));
+        subject.handle((effects, _, _) -> effects.persist(new Items(ITEMS)));
 
-        assertEquals(ITEMS, itemsIn(replies.get(0)));
+        assertEquals(ITEMS, itemsIn(replies.getFirst()));
     }
 
     @ParameterizedTest
@@ -238,9 +238,9 @@ class HandlerRunnerTest {
     void aCallbackThatHasCapturedTheStateSeesTheEventsAsInPekko(Given given) {
         var decision = new Subject(given)
                 .handle((effects, cart, replyTo) ->
-                        effects.persist(new Items(ITEMS)).thenReply(replyTo, after -> cart.items.size()));
+                        effects.persist(new Items(ITEMS)).thenReply(replyTo, _ -> cart.items.size()));
 
-        assertEquals(0, ((Step.Reply) decision.steps().get(0)).message());
+        assertEquals(0, ((Step.Reply) decision.steps().getFirst()).message());
     }
 
     @ParameterizedTest
@@ -267,7 +267,7 @@ class HandlerRunnerTest {
     void aReplyThatFollowsACallbackSeesItsResultAndIsComputedOnce(Given given) {
         AtomicInteger ticket = new AtomicInteger();
         var decision = new Subject(given)
-                .handle((effects, cart, replyTo) -> effects.persist(new Items(ITEMS))
+                .handle((effects, _, replyTo) -> effects.persist(new Items(ITEMS))
                         .thenRun(() -> ticket.set(41))
                         .thenReply(replyTo, after -> ticket.incrementAndGet() + after.items.size()));
 
@@ -281,8 +281,8 @@ class HandlerRunnerTest {
     void aChangeOfAPartThatCannotBeCopiedRejectsTheCommand() {
         HandlerRunner<Command, Items, Cart> runner = HandlerRunner.ofEntity(new Shop(new Cart()));
         List<Script> scripts = List.of(
-                (effects, cart, replyTo) -> effects.persist(new Items(Objects.requireNonNull(cart.opaque))),
-                (effects, cart, replyTo) -> effects.persist(new Items(ITEMS))
+                (effects, cart, _) -> effects.persist(new Items(Objects.requireNonNull(cart.opaque))),
+                (effects, cart, _) -> effects.persist(new Items(ITEMS))
                         .thenSend(Items.class, "orders", new Items(Objects.requireNonNull(cart.opaque))));
         for (Script script : scripts) {
             Cart cart = Cart.filled();
@@ -307,9 +307,9 @@ class HandlerRunnerTest {
                 new ConcurrentSkipListMap<>(Map.of("tea", 1)).headMap("z"),
                 new Difference(Sets.difference(Set.of("tea"), Set.of())));
         for (Object view : views) {
-            var decision = new Subject(Given.COPY).handle((effects, cart, replyTo) -> effects.reply(replyTo, view));
+            var decision = new Subject(Given.COPY).handle((effects, _, replyTo) -> effects.reply(replyTo, view));
 
-            Object reply = ((Step.Reply) decision.steps().get(0)).message();
+            Object reply = ((Step.Reply) decision.steps().getFirst()).message();
             assertEquals(view, reply);
             assertEquals(view.getClass(), reply.getClass());
         }
@@ -330,7 +330,7 @@ class HandlerRunnerTest {
     @Test
     void anEventAfterAResetLeavesTheConstantEmptyStateUnchanged() {
         ResettingShop shop = new ResettingShop();
-        Script script = (effects, cart, replyTo) -> effects.persist(
+        Script script = (effects, _, replyTo) -> effects.persist(
                         List.of(new Items(ITEMS), new Items(List.of()), new Items(ITEMS)))
                 .thenReply(replyTo, after -> after.items.size());
 
@@ -347,14 +347,14 @@ class HandlerRunnerTest {
         Shop shop = new Shop(new Cart()) {
             @Override
             public EventHandler<Cart, Items> eventHandler() {
-                return (cart, event) -> {
+                return (cart, _) -> {
                     states.add(new WeakReference<>(cart));
                     return cart;
                 };
             }
         };
-        Script script = (effects, cart, replyTo) -> effects.persist(Collections.nCopies(4, new Items(ITEMS)))
-                .thenReply(replyTo, after -> {
+        Script script = (effects, _, replyTo) -> effects.persist(Collections.nCopies(4, new Items(ITEMS)))
+                .thenReply(replyTo, _ -> {
                     System.gc();
                     return states.get(states.size() - 2).refersTo(null);
                 });
@@ -367,12 +367,12 @@ class HandlerRunnerTest {
     @Test
     void aReplyFunctionThatThrowsFailsOnlyItsOwnReply() {
         var decision = new Subject(Given.COPY)
-                .handle((effects, cart, replyTo) ->
-                        effects.persist(new Items(ITEMS)).thenReply(replyTo, after -> after.items.get(0)));
+                .handle((effects, _, replyTo) ->
+                        effects.persist(new Items(ITEMS)).thenReply(replyTo, after -> after.items.getFirst()));
 
         assertEquals(1, decision.events().size());
         assertThrows(
-                IndexOutOfBoundsException.class, ((Step.Reply) decision.steps().get(0))::message);
+                IndexOutOfBoundsException.class, ((Step.Reply) decision.steps().getFirst())::message);
     }
 
     @Test
@@ -390,8 +390,8 @@ class HandlerRunnerTest {
     @Test
     void theEventAfterADeletionStartsANewLifeWithinTheSameCommand() {
         HandlerRunner<Command, Items, Cart> runner = HandlerRunner.ofEntity(new ClosingShop());
-        Script script = (effects, cart, replyTo) ->
-                effects.persist(List.of(new Items(List.of()), new Items(ITEMS), new Items(ITEMS)));
+        Script script =
+                (effects, _, _) -> effects.persist(List.of(new Items(List.of()), new Items(ITEMS), new Items(ITEMS)));
 
         var events = runner.handle(
                         new Life<>(Cart.filled(), 4), new Command(script, Rehearsal.asker()), "", event -> event)

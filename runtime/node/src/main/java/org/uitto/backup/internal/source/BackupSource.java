@@ -113,7 +113,7 @@ public final class BackupSource extends AbstractBehavior<Question> {
                         Question.class,
                         request -> access.backupRefusal(request, request.replyTo(), nodes.get())
                                 .isPresent(),
-                        refused -> this)
+                        _ -> this)
                 .onMessage(GetExtent.class, this::onGetExtent)
                 .onMessage(
                         GetEntries.class,

@@ -43,15 +43,13 @@ public final class LogTail {
                     List<EntryBatch> batches = BackupLayout.toBatches(reply.batches());
                     Optional<T> earlier = found;
                     found = extractor.apply(batches).or(() -> earlier);
-                    next = batches.isEmpty()
-                            ? lastIndex + 1
-                            : batches.get(batches.size() - 1).lastIndex() + 1;
+                    next = batches.isEmpty() ? lastIndex + 1 : batches.getLast().lastIndex() + 1;
                 }
                 if (found.isPresent()) {
                     return found;
                 }
             }
-        } catch (CompletionException e) {
+        } catch (CompletionException _) {
             return Optional.empty(); // The node may run a version without this protocol.
         }
         return Optional.empty();

@@ -48,7 +48,7 @@ class BlockingApplicationTest {
 
         @Override
         protected CommandHandler<Counter.Increment, Counter.Incremented, Counter.State> commandHandler() {
-            return (state, command) -> Effect()
+            return (_, command) -> Effect()
                     .persist(new Counter.Incremented(command.by()))
                     .thenReply(command.replyTo(), Counter.State::value);
         }

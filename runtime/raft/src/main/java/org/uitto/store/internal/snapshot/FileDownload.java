@@ -124,10 +124,10 @@ final class FileDownload {
 
     private void proceed() {
         if (missing.isEmpty()) {
-            await(sync(), done -> end(Optional.empty()));
+            await(sync(), _ -> end(Optional.empty()));
             return;
         } else if (unsyncedBytes >= SYNC_INTERVAL_BYTES) {
-            await(sync(), done -> proceed());
+            await(sync(), _ -> proceed());
             return;
         }
         Missing current = missing.getFirst();
@@ -141,7 +141,7 @@ final class FileDownload {
                         offset -> storage.requestChunk(source, snapshot, offset));
         if (!bytes.isEmpty()) {
             unsyncedBytes += bytes.length();
-            await(folders.run(store -> current.file().append(store, bytes.toArrayUnsafe())), done -> proceed());
+            await(folders.run(store -> current.file().append(store, bytes.toArrayUnsafe())), _ -> proceed());
         }
     }
 

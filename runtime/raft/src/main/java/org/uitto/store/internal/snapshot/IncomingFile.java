@@ -54,7 +54,7 @@ final class IncomingFile {
     private FileChecksum readIfPossible(StoreFiles store, String in) {
         try {
             return FileChecksum.read(store, folders.path(in), file);
-        } catch (StoreException e) {
+        } catch (StoreException _) {
             return new FileChecksum(file); // An unreadable file is fetched like a missing one.
         }
     }

@@ -103,7 +103,7 @@ final class SnapshotFileRetention implements OwnedFiles {
         pending = owner;
         Consumer<Optional<String>> onStored = failure -> {
             download = null;
-            failure.ifPresent(reason -> discard(snapshot));
+            failure.ifPresent(_ -> discard(snapshot));
             onDone.accept(failure);
         };
         if (source.isPresent()) {
@@ -114,7 +114,7 @@ final class SnapshotFileRetention implements OwnedFiles {
             // This also waits for the deletions that were queued before the folder was known to be needed.
             folders.run(store -> owner.manifest().files().forEach(file -> check(store, owner, file, false)))
                     .whenCompleteAsync(
-                            (done, failure) -> onStored.accept(Optional.ofNullable(failure)
+                            (_, failure) -> onStored.accept(Optional.ofNullable(failure)
                                     .map(cause -> StageFailures.causeOf(cause).toString())),
                             storage);
         }
@@ -215,7 +215,7 @@ final class SnapshotFileRetention implements OwnedFiles {
         }
         // A retry shares the result of the read that it repeats.
         queuedReads
-                .computeIfAbsent(read, added -> folders.call(store -> readChunk(store, lease.owner(), read)))
+                .computeIfAbsent(read, _ -> folders.call(store -> readChunk(store, lease.owner(), read)))
                 .whenCompleteAsync(
                         (bytes, failure) -> {
                             if (queuedReads.remove(read) != null && failure != null) {
@@ -267,7 +267,7 @@ final class SnapshotFileRetention implements OwnedFiles {
                     new IllegalStateException("another node or a backup is reading the files of an earlier snapshot"));
             return;
         }
-        folders.deleteExcept(neededFolders(), true).whenComplete((deleted, failure) -> {
+        folders.deleteExcept(neededFolders(), true).whenComplete((_, failure) -> {
             if (failure == null) {
                 done.complete(null);
             } else {
@@ -290,7 +290,7 @@ final class SnapshotFileRetention implements OwnedFiles {
     private void deleteUnused() {
         mayResume = false;
         Logger log = storage.log();
-        folders.deleteExcept(neededFolders(), false).whenComplete((deleted, failure) -> {
+        folders.deleteExcept(neededFolders(), false).whenComplete((_, failure) -> {
             if (failure != null) {
                 log.warn(
                         "Cannot delete the unused snapshot files of group {}; the next snapshot retries: {}",

@@ -39,7 +39,7 @@ public final class SnapshotFolders {
     private volatile List<Long> servedIndexes = List.of();
     private volatile long fetchedIndex = Long.MAX_VALUE;
     private volatile Runnable releaseListener = () -> {};
-    private volatile Consumer<StoreException> corruptionListener = failure -> {};
+    private volatile Consumer<StoreException> corruptionListener = _ -> {};
 
     /** The folder of each file that the latest transfer has verified, so that the next one need not read it again. */
     private final Map<StoreFile, String> verified = new ConcurrentHashMap<>();
@@ -149,7 +149,7 @@ public final class SnapshotFolders {
     /** Runs a blocking operation after all earlier ones. */
     public synchronized <T> CompletionStage<T> call(Function<StoreFiles, T> operation) {
         CompletableFuture<T> result = lastOperation.handleAsync(
-                (earlier, failure) -> {
+                (_, _) -> {
                     if (files == null) {
                         files = disk.files().get();
                     }

@@ -135,7 +135,7 @@ public final class MutableStateCopier {
      */
     Predicate<Object> changeableParts(@Nullable Object given, DeclaredType type) {
         if (!isOfUnitTest || given == null) {
-            return part -> !isOfUnitTest;
+            return _ -> !isOfUnitTest;
         }
         DeepCopy state = new DeepCopy(given, type, Long.MAX_VALUE);
         return part -> part == given || state.mayHaveHeld(part);
@@ -165,7 +165,7 @@ public final class MutableStateCopier {
 
     /** Like {@link #freeze}, for a value that no handler receives. */
     public <T> T detached(T value) {
-        return freeze(value, DeclaredType.UNKNOWN, part -> !isOfUnitTest, null);
+        return freeze(value, DeclaredType.UNKNOWN, _ -> !isOfUnitTest, null);
     }
 
     private boolean isSampled(@Nullable Object message) {
@@ -284,7 +284,7 @@ public final class MutableStateCopier {
             return serialization == null
                     ? copy.value()
                     : serialization.read(serialization.write(original)).value();
-        } catch (IllegalArgumentException | KryoSerializationException e) {
+        } catch (IllegalArgumentException | KryoSerializationException _) {
             return copy.value(); // The log and snapshots report a value that cannot be serialized.
         }
     }

@@ -105,7 +105,7 @@ final class ExceptionCodec {
     private byte[] writeCause(Throwable cause, int depth) {
         try {
             return write(cause, depth);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return write(substituteFor(cause), depth);
         }
     }
@@ -182,7 +182,7 @@ final class ExceptionCodec {
         Class<? extends Throwable> type;
         try {
             type = Class.forName(name, false, classLoader).asSubclass(Throwable.class);
-        } catch (ClassNotFoundException e) {
+        } catch (ClassNotFoundException _) {
             return new ThrowableNotSerializableException(Objects.requireNonNullElse(message, "null"), name, cause);
         }
         List<FieldModel> fields = fieldsOf(type);

@@ -78,7 +78,7 @@ public final class LocalCopies {
             try {
                 // The session shares the array, and Kryo changes a string's last byte while it reads.
                 return codec.readSingle(ByteString.fromArray(serialized.bytes));
-            } catch (CodecException e) {
+            } catch (CodecException _) {
                 return serialized.reply;
             }
         }
@@ -110,7 +110,7 @@ public final class LocalCopies {
     private Object copyOf(Object value) {
         try {
             return codec.readSingle(ByteString.fromArrayUnsafe(codec.write(List.of(value))));
-        } catch (CodecException e) {
+        } catch (CodecException _) {
             return value; // A value that cannot be serialized is allowed as long as it stays in its process.
         }
     }

@@ -89,7 +89,7 @@ public final class OverwriteCheck {
     private List<ClassSchema> classesIn(Object value) {
         try {
             return kryo.rest(value).shapes().all();
-        } catch (KryoSerializationException e) {
+        } catch (KryoSerializationException _) {
             return List.of(); // A local command need not be serializable, and such an event is rejected.
         }
     }

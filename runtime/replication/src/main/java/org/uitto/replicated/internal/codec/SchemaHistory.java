@@ -88,7 +88,7 @@ public final class SchemaHistory {
                 byTerm.put(term, schemas);
             }
             firstTerm = first;
-        } catch (CodecException | KryoException | NegativeArraySizeException e) {
+        } catch (CodecException | KryoException | NegativeArraySizeException _) {
             // An unknown format. This affects only readers of old events, who get an error.
         }
     }

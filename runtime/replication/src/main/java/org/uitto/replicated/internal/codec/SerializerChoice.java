@@ -26,7 +26,7 @@ final class SerializerChoice {
         KryoSerializer kryo = new KryoSerializer((ExtendedActorSystem) Adapter.toClassic(system));
         try {
             return serializerFor(serialization, KryoCodec.get(system).bindings(), kryo, value);
-        } catch (NotSerializableException e) {
+        } catch (NotSerializableException _) {
             return kryo; // Kryo's error message best explains what is missing.
         }
     }

@@ -431,7 +431,7 @@ public final class ValueCodec {
         int end;
         try {
             end = positionAfter(singleValueInput, 1);
-        } catch (CodecException e) {
+        } catch (CodecException _) {
             return ClassShapes.NONE; // Reading the value itself reports the error.
         }
         return readSchemas(bytes, end, bytes.length - end);
@@ -494,7 +494,7 @@ public final class ValueCodec {
 
     /** Reads the next value, whose schemas are unknown. After a failure, the following value can still be read. */
     public Object read(Input input) throws CodecException {
-        return read(input, ClassShapes.NONE, omission -> {});
+        return read(input, ClassShapes.NONE, _ -> {});
     }
 
     /**

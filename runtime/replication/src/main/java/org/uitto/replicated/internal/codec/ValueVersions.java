@@ -17,7 +17,7 @@ public record ValueVersions(ValueCodec codec) {
                     reply.clone()); // Kryo changes a string's last byte while it reads, and other threads share the
             // array.
             return otherVersions(input, codec.schemasAfter(input, 1));
-        } catch (CodecException e) {
+        } catch (CodecException _) {
             return List.of(); // It holds no value.
         }
     }

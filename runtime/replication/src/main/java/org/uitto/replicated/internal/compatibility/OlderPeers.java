@@ -41,7 +41,7 @@ public final class OlderPeers {
                         info.contact(),
                         info.members(),
                         info.acceptsChunks(),
-                        info.lineage().filter(any -> readsLineage(proxy)));
+                        info.lineage().filter(_ -> readsLineage(proxy)));
     }
 
     /** Returns {@code message} with its results as {@code proxy} can read them. */

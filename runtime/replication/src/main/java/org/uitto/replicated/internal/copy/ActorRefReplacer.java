@@ -135,7 +135,7 @@ public final class ActorRefReplacer {
         @Nullable Object[] elements = model.partsOf(value);
         @Nullable
         Object[] ofFields = fields.stream().map(field -> field.read(value)).toArray();
-        boolean hasRefElements = replaceEach(elements, i -> true, depth);
+        boolean hasRefElements = replaceEach(elements, _ -> true, depth);
         boolean hasRefFields = replaceEach(ofFields, i -> fields.get(i).isSerialized(), depth);
         if (!hasRefElements && !hasRefFields) {
             return value;

@@ -146,7 +146,7 @@ public final class ChangeDetector {
 
     /** Returns the first change since construction. */
     public Optional<Change> firstChange() {
-        return firstChangeAt(place -> true);
+        return firstChangeAt(_ -> true);
     }
 
     /** Returns the first change since construction to an object in one of the given places. */

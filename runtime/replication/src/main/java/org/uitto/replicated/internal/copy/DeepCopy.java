@@ -50,7 +50,7 @@ public final class DeepCopy {
      * @param maxSize the {@link #size()} above which further primitive arrays are shared and the copy is incomplete
      */
     public DeepCopy(Object original, DeclaredType declared, long maxSize) {
-        this(original, declared, maxSize, false, any -> true);
+        this(original, declared, maxSize, false, _ -> true);
     }
 
     /** Copies {@code original} completely, and also the contents of its views of other collections, which may change later.

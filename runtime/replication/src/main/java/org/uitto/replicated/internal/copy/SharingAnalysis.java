@@ -49,7 +49,7 @@ public final class SharingAnalysis {
 
     /** Returns whether the elements of {@code container} declare a collection that could be a view of another one of the state, or the reverse. */
     static boolean mayPairInElements(DeclaredType state, Class<?> stateClass, DeclaredType container) {
-        return PAIRS.get(stateClass).computeIfAbsent(container, any -> {
+        return PAIRS.get(stateClass).computeIfAbsent(container, _ -> {
             List<DeclaredType> all = collectionsOf(List.of(state, container, DeclaredType.of(stateClass)));
             return collectionsOf(container.arguments()).stream()
                     .anyMatch(inner -> all.stream()

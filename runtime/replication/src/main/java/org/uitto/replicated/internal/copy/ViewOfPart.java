@@ -73,7 +73,7 @@ public record ViewOfPart(FieldModel holder, FieldLocation viewed) {
                             || Stream.ofNullable(field.field().getAnnotation(Formerly.class))
                                     .anyMatch(former -> List.of(former.value()).contains(name)))
                     .findFirst();
-        } catch (ClassNotFoundException e) {
+        } catch (ClassNotFoundException _) {
             return Optional.empty();
         }
     }
@@ -154,7 +154,7 @@ public record ViewOfPart(FieldModel holder, FieldLocation viewed) {
         Map<FieldModel, Unwrapper> byHolder = new HashMap<>();
         views.forEach((view, holder) -> {
             if (view instanceof SortedMap || sizes.contains(sizeOf(view))) {
-                byHolder.computeIfAbsent(holder, any -> Unwrapper.create(true)).unwrap(view);
+                byHolder.computeIfAbsent(holder, _ -> Unwrapper.create(true)).unwrap(view);
             }
         });
         Set<ViewOfPart> found = new HashSet<>();

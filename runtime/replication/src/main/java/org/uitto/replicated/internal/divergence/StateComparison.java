@@ -136,7 +136,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
 
     /** Stops participating in comparisons, because checksums of this state are meaningless. */
     public void withdraw() {
-        applied.observe((array, offset, length) -> {});
+        applied.observe((_, _, _) -> {});
     }
 
     /** Records that the log was recovered and ends at {@code last}. */
@@ -271,7 +271,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
     private byte[] metadata() {
         Output output = new Output(64, -1);
         StateComparisonCodec.writeParticipant(output, self);
-        applied.diskStore().ifPresent(store -> output.writeInt(nextSampleNumber()));
+        applied.diskStore().ifPresent(_ -> output.writeInt(nextSampleNumber()));
         return EntryMetadata.NONE
                 .with(EntryMetadata.STATE_COMPARISON, output.toBytes())
                 .toBytes();
@@ -317,7 +317,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
                         sampleNumber = input.end() ? 0 : input.readInt();
                         return proposer;
                     });
-        } catch (IllegalArgumentException | KryoException e) {
+        } catch (IllegalArgumentException | KryoException _) {
             return Optional.empty();
         }
     }

@@ -33,7 +33,7 @@ public record CommandDigest(long index, int checksum) {
         return last(batches, count, (index, entry) -> {
             try {
                 return ofFirstEvent(index, CommandEntry.read(entry).timeMillis(), entry);
-            } catch (CodecException | KryoException | IndexOutOfBoundsException e) {
+            } catch (CodecException | KryoException | IndexOutOfBoundsException _) {
                 return Optional.empty(); // The format of another version. A missing digest only makes a backup larger.
             }
         });

@@ -84,9 +84,9 @@ final class CommandEvents {
 
     /** Returns what the reader of each entity needs. All readers need the events of {@link #NO_ENTITY}, which follow their own. */
     Map<String, byte[]> byEntity() {
-        Item last = items.get(items.size() - 1);
+        Item last = items.getLast();
         if (last.part == null) {
-            return Map.of(last.entity, Arrays.copyOfRange(buffer, items.get(0).start, last.end));
+            return Map.of(last.entity, Arrays.copyOfRange(buffer, items.getFirst().start, last.end));
         }
         Map<String, Selection> selections = new LinkedHashMap<>();
         Map<@Nullable String, Integer> counts = new HashMap<>();
@@ -95,7 +95,7 @@ final class CommandEvents {
             int position = counts.merge(item.part, item.count, Integer::sum) - item.count;
             if (!item.entity.isEmpty()) {
                 selections
-                        .computeIfAbsent(item.entity, first -> new Selection(Objects.requireNonNull(item.part)))
+                        .computeIfAbsent(item.entity, _ -> new Selection(Objects.requireNonNull(item.part)))
                         .add(item, position);
             } else if (!item.isBlank) {
                 copy(item, ofNoEntity);

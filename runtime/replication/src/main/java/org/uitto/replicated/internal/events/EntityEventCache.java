@@ -68,7 +68,7 @@ final class EntityEventCache {
 
     /** Returns the part of {@code page} that concerns an entity, without the file. */
     EventPage filter(String entityId, EventPage page) throws CodecException {
-        return EventPageCodec.rewrite(page, codec, (index, events, end, schemas) -> {
+        return EventPageCodec.rewrite(page, codec, (_, events, end, schemas) -> {
             Map<String, byte[]> byEntity = new CommandEvents(events, end, schemas, entities, codec).byEntity();
             return byEntity.getOrDefault(entityId, byEntity.getOrDefault(NO_ENTITY, NO_EVENTS));
         });

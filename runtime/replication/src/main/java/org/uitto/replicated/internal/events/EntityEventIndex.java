@@ -91,8 +91,8 @@ final class EntityEventIndex extends AbstractBehavior<EntityEventIndex.Input> {
         return newReceiveBuilder()
                 .onMessage(Read.class, this::onRead)
                 .onMessage(Fetched.class, this::onFetched)
-                .onMessage(Clear.class, message -> clear())
-                .onSignal(PostStop.class, signal -> clear())
+                .onMessage(Clear.class, _ -> clear())
+                .onSignal(PostStop.class, _ -> clear())
                 .build();
     }
 
@@ -112,9 +112,7 @@ final class EntityEventIndex extends AbstractBehavior<EntityEventIndex.Input> {
                 replyTo -> new EventFeed.ReadRequest(new GetEvents(index, replyTo)),
                 FETCH_TIMEOUT,
                 getContext().getSystem().scheduler());
-        getContext()
-                .pipeToSelf(
-                        CompletionStageConverter.direct(reply), (page, failure) -> new Fetched(index, current, page));
+        getContext().pipeToSelf(CompletionStageConverter.direct(reply), (page, _) -> new Fetched(index, current, page));
         return new ArrayList<>();
     }
 

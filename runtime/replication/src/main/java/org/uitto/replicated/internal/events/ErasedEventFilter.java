@@ -14,8 +14,7 @@ import org.uitto.replicated.internal.erasure.Erasures;
  */
 public record ErasedEventFilter(Erasures erasures, EntityReader entities) {
     /** Removes nothing. */
-    static final ErasedEventFilter NONE =
-            new ErasedEventFilter(Erasures.NONE, (events, schemas, codec) -> Optional.empty());
+    static final ErasedEventFilter NONE = new ErasedEventFilter(Erasures.NONE, (_, _, _) -> Optional.empty());
 
     /** Finds the entity of a serialized event, even if the application's classes cannot read it. Thread-safe. */
     public interface EntityReader {

@@ -55,13 +55,13 @@ public final class EventVersions {
             try {
                 check(page);
                 nextIndex = Math.max(nextIndex, page.lastIndex() + 1);
-            } catch (CodecException e) { // The page is corrupt, so the check stays incomplete.
+            } catch (CodecException _) { // The page is corrupt, so the check stays incomplete.
             }
         }
     }
 
     private void check(EventPage page) throws CodecException {
-        EventPageCodec.read(page, codec, (index, timeMillis, input, end, schemas) -> {
+        EventPageCodec.read(page, codec, (index, _, input, end, schemas) -> {
             while (input.position() < end) {
                 new ValueVersions(codec).otherVersions(input, schemas).forEach(name -> add(name, index));
             }

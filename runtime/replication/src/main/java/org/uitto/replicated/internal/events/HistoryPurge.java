@@ -94,7 +94,7 @@ public final class HistoryPurge {
                 new RewritableHistory.Rewrite(
                         page -> current.apply(withoutRetiredParts(page, ofRewrite), ofRewrite), maxPages(), rewritten),
                 rewritten);
-        var unused = CompletableFuture.allOf(emptied, rewritten).whenComplete((done, failure) -> {
+        var unused = CompletableFuture.allOf(emptied, rewritten).whenComplete((_, failure) -> {
             if (failure == null) {
                 request.done().complete(null);
             } else {

@@ -221,7 +221,7 @@ public final class LocalFirstEventPages implements EventPageSource {
             } else if (oldest.isEmpty() && switchHistory(true)) {
                 return CompletableFuture.completedFuture(EventPage.empty(index));
             } else if (!isExpired(deadline) && !candidates().isEmpty()) {
-                return delay().thenCompose(done -> new Round(index, deadline).next());
+                return delay().thenCompose(_ -> new Round(index, deadline).next());
             } else if (requiresAllReplies && oldest.isPresent()) {
                 return CompletableFuture.failedFuture(new TimeoutException(
                         "Only the replicas at " + missingReplies + " may have them, and these are unavailable"));
@@ -263,7 +263,7 @@ public final class LocalFirstEventPages implements EventPageSource {
         String contact = others.get(Math.floorMod(crossCheckCount.getAndIncrement(), others.size()));
         CompletableFuture<EventPage> response = ask(contact, index)
                 .thenApply(reply -> history.accepts(contact, reply.origin()) ? reply.page() : EventPage.empty(index))
-                .exceptionally(noReply -> EventPage.empty(index))
+                .exceptionally(_ -> EventPage.empty(index))
                 .toCompletableFuture();
         return Optional.of(new CrossCheck(contact, response));
     }
@@ -352,7 +352,7 @@ public final class LocalFirstEventPages implements EventPageSource {
         if (part != null) {
             return new ReplicaInput.GetPartEvents(part, index, entityId.orElse(""), replyTo, wanted);
         }
-        return entityId.filter(id -> canFilter)
+        return entityId.filter(_ -> canFilter)
                 .<ReplicaInput>map(id -> new GetEntityEvents(index, id, replyTo, wanted))
                 .orElseGet(() -> new GetEvents(index, replyTo, true, wanted));
     }
@@ -368,16 +368,16 @@ public final class LocalFirstEventPages implements EventPageSource {
             return isExpired(deadline)
                     ? CompletableFuture.failedFuture(new TimeoutException("No leader of " + setup.group()
                             + " has replied within " + setup.timeout().toMillis() + " ms"))
-                    : delay().thenCompose(done ->
+                    : delay().thenCompose(_ ->
                             askLeader(new ArrayList<>(setup.contacts().get()), deadline));
         }
-        String contact = remaining.remove(0);
+        String contact = remaining.removeFirst();
         return Patterns.askWithReplyTo(
                         setup.replicas().apply(contact),
                         response -> new GetReadIndex(Adapter.toTyped(response), 1),
                         REQUEST_TIMEOUT)
                 .<CompletionStage<Long>>handleAsync(
-                        (response, failure) -> {
+                        (response, _) -> {
                             if (response instanceof ReadIndexReply index) {
                                 return CompletableFuture.completedFuture(index.index());
                             } else if (response instanceof LeaderInfo info) {

@@ -30,7 +30,7 @@ public final class OfflinePurge {
     /** Notes the erasures in the next page. */
     public void findErasures(EventPage page) throws IOException {
         try {
-            EventPageCodec.read(page, codec, (index, timeMillis, events, end, schemas) -> {
+            EventPageCodec.read(page, codec, (index, _, events, end, schemas) -> {
                 while (events.position() < end) {
                     subjectOf(events, schemas).ifPresent(subject -> erasures = erasures.after(subject, index));
                 }
@@ -43,7 +43,7 @@ public final class OfflinePurge {
 
     /** Returns {@code page} without the events that are erased. */
     public EventPage apply(EventPage page) {
-        ErasedEventFilter.EntityReader reader = (events, schemas, unused) -> subjectOf(events, schemas)
+        ErasedEventFilter.EntityReader reader = (events, schemas, _) -> subjectOf(events, schemas)
                 .map(EntityAddressing.Subject::entityId)
                 .filter(id -> !id.isEmpty());
         return page.firstIndex() < erasures.lastIndex()
@@ -78,6 +78,6 @@ public final class OfflinePurge {
             return placeholder;
         }
         events.setPosition(start);
-        return Optional.of(codec.read(events, schemas, omission -> {}));
+        return Optional.of(codec.read(events, schemas, _ -> {}));
     }
 }

@@ -76,7 +76,7 @@ final class PartPages {
                 events.setPosition(frame.end());
             }
             return false;
-        } catch (CodecException e) {
+        } catch (CodecException _) {
             return true;
         } finally {
             events.setPosition(start);

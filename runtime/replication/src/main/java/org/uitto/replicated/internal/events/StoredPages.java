@@ -157,7 +157,7 @@ final class StoredPages {
                         () -> found.completeExceptionally(new TimeoutException()),
                         context.getExecutionContext());
         context.pipeToSelf(
-                found.whenComplete((page, failure) -> timeout.cancel()),
+                found.whenComplete((_, _) -> timeout.cancel()),
                 (page, failure) -> new HistoryTask(failure == null ? () -> reader.accept(page) : onFailure));
     }
 }

@@ -56,7 +56,7 @@ record FirstCommand(
         if (maxBytes > 0 && (description == null || !description.isSupplied())) {
             try {
                 bytes = StoredValue.of(codec.rest(message)).toBytes();
-            } catch (KryoSerializationException e) {
+            } catch (KryoSerializationException _) {
                 bytes = NOT_KEPT; // A local caller's command need not be serializable.
             }
         }
@@ -172,7 +172,7 @@ record FirstCommand(
                             == new CommandDigest(codec, received, removed, unordered, countsEmpty).content()
                     ? Match.SAME
                     : Match.DIFFERENT;
-        } catch (KryoSerializationException e) {
+        } catch (KryoSerializationException _) {
             return Match.UNKNOWN;
         }
     }

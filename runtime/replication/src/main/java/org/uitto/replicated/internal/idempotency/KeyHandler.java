@@ -259,7 +259,7 @@ final class KeyHandler {
             return isRemote(replyTo) || new Input(stored).readInt() == codec.kryoIdentifier()
                     ? reply
                     : codec.readSingle(ByteString.fromArrayUnsafe(stored));
-        } catch (CodecException e) {
+        } catch (CodecException _) {
             return reply;
         }
     }

@@ -37,7 +37,7 @@ public final class ResultCodec {
         if (Immutability.followsFromClass(value)) {
             return value;
         }
-        DeepCopy copy = DeepCopy.detached(value, DeclaredType.UNKNOWN, any -> true);
+        DeepCopy copy = DeepCopy.detached(value, DeclaredType.UNKNOWN, _ -> true);
         return copy.isComplete() ? (T) copy.value() : serializedCopy(value);
     }
 
@@ -59,7 +59,7 @@ public final class ResultCodec {
     private synchronized <T> T serializedCopy(T value) {
         try {
             return (T) codec().readReply(ByteString.fromArrayUnsafe(codec().writeReply(value, LIMIT)));
-        } catch (CodecException | RoundTripCheck.RoundTripException e) {
+        } catch (CodecException | RoundTripCheck.RoundTripException _) {
             return value;
         }
     }

@@ -54,6 +54,6 @@ public final class StoredReplies {
                         page.size() == PAGE_SIZE
                                 ? Optional.of(page.get(PAGE_SIZE - 1).key().next())
                                 : Optional.of(KeyRows.OUTCOMES.first(from.slice() + 1))
-                                        .filter(next -> !startsSlice)));
+                                        .filter(_ -> !startsSlice)));
     }
 }

@@ -29,6 +29,6 @@ public final class BusyTimes implements Extension {
 
     /** Returns the sum of a group in nanoseconds, which continues when its replica restarts. */
     public LongAdder nanosOf(String group) {
-        return byGroup.computeIfAbsent(group, added -> new LongAdder());
+        return byGroup.computeIfAbsent(group, _ -> new LongAdder());
     }
 }

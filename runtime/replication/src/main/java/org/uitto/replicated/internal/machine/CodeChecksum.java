@@ -69,7 +69,7 @@ public final class CodeChecksum {
      * Returns the classes and their checksum, which is the same on every node for the same code. The first call reads all class files.
      */
     private Code code() {
-        return CACHE.get(roots.get(0)).computeIfAbsent(roots, missing -> {
+        return CACHE.get(roots.getFirst()).computeIfAbsent(roots, _ -> {
             Collection<Class<?>> classes = all();
             return new Code(classes, FORMAT + checksumOf(classes));
         });
@@ -113,7 +113,7 @@ public final class CodeChecksum {
                 if (code != null) {
                     checksum.update(code.readAllBytes());
                 }
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // Falls back to the class name alone.
             }
         }

@@ -45,9 +45,9 @@ public final class Decisions {
         if (steps.size() != 1) {
             return !steps.isEmpty();
         }
-        return steps.get(0) instanceof Step.Reply reply
+        return steps.getFirst() instanceof Step.Reply reply
                 ? reply.replyTo() != ReplyTargets.of(command).orElse(null)
-                : !(steps.get(0) instanceof Step.Unhandled);
+                : !(steps.getFirst() instanceof Step.Unhandled);
     }
 
     /** Returns whether the sender of {@code command} accepts a reply after it was told that the command is done, unlike a stream. */

@@ -121,7 +121,7 @@ public final class InterceptedBehavior<Command, Event, State> extends Replicated
         private State requireNoFailure(State state) {
             if (state != null && machine.checksum(state).isEmpty()) {
                 throw new IllegalStateException(
-                        failures(state).entities().named().get(0).text());
+                        failures(state).entities().named().getFirst().text());
             }
             return state;
         }

@@ -42,7 +42,7 @@ public record RowsChanged(List<Change> changes, Impact impact, String erasureId)
 
     /** Returns {@code decision} with this as its last event, unless it changes nothing. */
     public Decision<Object, Object> appendTo(Decision<Object, Object> decision) {
-        return changes.isEmpty() ? decision : decision.andEvents(List.of(this), (state, event) -> applyToState(state));
+        return changes.isEmpty() ? decision : decision.andEvents(List.of(this), (state, _) -> applyToState(state));
     }
 
     public Rows applyTo(Rows rows) {

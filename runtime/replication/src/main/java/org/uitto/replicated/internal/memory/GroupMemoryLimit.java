@@ -131,8 +131,8 @@ public final class GroupMemoryLimit {
     private MemoryReport ownReport() {
         Optional<String> memory = heap.reachedLimit();
         // Older groups have nothing in the disk store, and their reports cannot name it.
-        Optional<String> disk = heap.diskShortage()
-                .filter(shortage -> memory.isEmpty() && agreedVersion.getAsInt() >= ProtocolVersion.FOURTH);
+        Optional<String> disk =
+                heap.diskShortage().filter(_ -> memory.isEmpty() && agreedVersion.getAsInt() >= ProtocolVersion.FOURTH);
         return new MemoryReport(self.value(), memory.or(() -> disk), heap.isCritical(), disk.isPresent());
     }
 
@@ -187,7 +187,7 @@ public final class GroupMemoryLimit {
     public void onReport(MemoryReport report) {
         report.limit()
                 .ifPresentOrElse(
-                        limit -> reports.put(report.node(), new Received(report, nanoTime.getAsLong())),
+                        _ -> reports.put(report.node(), new Received(report, nanoTime.getAsLong())),
                         () -> reports.remove(report.node()));
         if (!scheduler.isTimerActive(new CheckMemory())) {
             check();

@@ -132,7 +132,7 @@ public final class HeapMonitor implements Extension {
 
     /** Reduces the reservation of a move by bytes that it has used. */
     public void useReserved(long moveId, long bytes) {
-        changeReservations(() -> reservations.computeIfPresent(moveId, (id, left) -> Math.max(0, left - bytes)));
+        changeReservations(() -> reservations.computeIfPresent(moveId, (_, left) -> Math.max(0, left - bytes)));
     }
 
     /** Ends the reservation of a move, if it has one. */

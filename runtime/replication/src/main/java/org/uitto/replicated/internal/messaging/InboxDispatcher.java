@@ -84,8 +84,7 @@ final class InboxDispatcher {
     }
 
     private NavigableSet<Attempt> queueOf(Next next) {
-        return queues.computeIfAbsent(
-                next, added -> new TreeSet<>(Comparator.comparingLong(attempt -> attempt.number)));
+        return queues.computeIfAbsent(next, _ -> new TreeSet<>(Comparator.comparingLong(attempt -> attempt.number)));
     }
 
     /** Continues with the queues whose messages the current command retries or removes. */

@@ -47,7 +47,7 @@ final class MessageEraser {
     @Nullable
     Object before(MessageTable table, String entityId) {
         if (delaysErasure(table, entityId)) {
-            return new MessagingContext.Task("", latest -> {}); // Any prerequisite returns the erasure to its mailbox.
+            return new MessagingContext.Task("", _ -> {}); // Any prerequisite returns the erasure to its mailbox.
         }
         List<Row> rows = messagesOf(table, entityId);
         List<Row> page = context.settings.firstPageOf(newestFirst(rows));
@@ -115,7 +115,7 @@ final class MessageEraser {
                     context.placementOf(state).hasHandover() ? Impact.ERASES_EXCEPT_COPY : Impact.ERASES,
                     MessageErasure.idInPeers(request.name(), request.erasedId()));
         }
-        return effects.persist(discard(state, table, page)).thenReply(request.replyTo(), after -> isComplete);
+        return effects.persist(discard(state, table, page)).thenReply(request.replyTo(), _ -> isComplete);
     }
 
     /** The failed message at the front of a queue must go last, or those behind it would be handled. */

@@ -55,7 +55,7 @@ public record MessageErasure(
                         .thenCompose(replies -> replies.contains(false)
                                 ? retry()
                                 : ask(
-                                        owners.get(owners.size() - 1),
+                                        owners.getLast(),
                                         replyTo -> new MessageCommand.CopiesErased(entityId, replyTo))));
     }
 
@@ -70,7 +70,7 @@ public record MessageErasure(
         }
         CompletableFuture<Boolean> delay = new CompletableFuture<>();
         system.scheduler().scheduleOnce(RETRY_DELAY, () -> delay.complete(true), system.executionContext());
-        return delay.thenCompose(elapsed -> run());
+        return delay.thenCompose(_ -> run());
     }
 
     /**
@@ -92,7 +92,7 @@ public record MessageErasure(
                                 peers,
                                 route -> statusOf.apply(
                                         route.group(),
-                                        Optional.of(idInPeers(name, entityId)).filter(id -> !entityId.isEmpty()))))
+                                        Optional.of(idInPeers(name, entityId)).filter(_ -> !entityId.isEmpty()))))
                 .thenApply(others -> new ErasureStatus(
                         own.isErased(),
                         Stream.concat(Stream.of(own), others.stream())

@@ -153,7 +153,7 @@ final class Relay {
     /** Asks each group of {@code sender} for a probe. */
     void requestProbes(String sender, int attempt) {
         AtomicBoolean mayRetry = new AtomicBoolean(attempt < MAX_PROBE_ATTEMPTS);
-        Consumer<String> retry = error -> {
+        Consumer<String> retry = _ -> {
             if (mayRetry.getAndSet(false)) {
                 context.after(PROBE_INTERVAL, () -> requestProbes(sender, attempt + 1));
             }
@@ -165,7 +165,7 @@ final class Relay {
                         .forEach(route -> this.<Boolean>ask(
                                 route.group(),
                                 replyTo -> new MessageCommand.Probe(context.name, replyTo),
-                                done -> {},
+                                _ -> {},
                                 retry)),
                 retry);
     }
@@ -334,7 +334,7 @@ final class Relay {
                     receiver,
                     MessageCommand.GetRoutes::new,
                     reply -> onRoutes(receiver, reply.routes()),
-                    failure -> lookups.remove(receiver));
+                    _ -> lookups.remove(receiver));
         }
         context.after(
                 Duration.ofNanos(Backoff.nanosAfter(FIRST_RETRY_DELAY, channel.failureCount)), () -> sendNext(channel));

@@ -89,7 +89,7 @@ final class StashedMessages {
         }
         if (!returns.isEmpty()) {
             throw new PrerequisiteException(
-                    new MessagingContext.Task(id, latest -> returns.forEach(context.mailboxes::addFirst)));
+                    new MessagingContext.Task(id, _ -> returns.forEach(context.mailboxes::addFirst)));
         }
     }
 

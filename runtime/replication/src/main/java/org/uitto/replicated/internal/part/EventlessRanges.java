@@ -43,7 +43,7 @@ public final class EventlessRanges {
 
     /** Records an event. The indexes must not decrease. */
     public synchronized void onEvent(String name, long index) {
-        Part part = parts.computeIfAbsent(name, first -> new Part(unknownIndex));
+        Part part = parts.computeIfAbsent(name, _ -> new Part(unknownIndex));
         if (index > part.lastIndex + 1) {
             Range range = new Range(part.lastIndex, index);
             while (!part.ranges.isEmpty() && part.ranges.getLast().length() <= range.length()) {

@@ -41,7 +41,7 @@ public interface ProcedureCall {
      */
     record Expansion(@Nullable Transact request, UnaryOperator<TransactionOutcome> reply) {
         public static Expansion of(TransactionOutcome reply) {
-            return new Expansion(null, none -> reply);
+            return new Expansion(null, _ -> reply);
         }
     }
 

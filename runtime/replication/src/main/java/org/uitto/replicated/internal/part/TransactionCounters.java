@@ -45,7 +45,7 @@ public final class TransactionCounters implements Extension {
     }
 
     public Counts ofLog(String log) {
-        return byLog.computeIfAbsent(log, added -> new Counts(new LongAdder(), new LongAdder(), new LongAdder()));
+        return byLog.computeIfAbsent(log, _ -> new Counts(new LongAdder(), new LongAdder(), new LongAdder()));
     }
 
     public OfProcedure ofProcedure(String className) {
@@ -54,7 +54,7 @@ public final class TransactionCounters implements Extension {
                 ? known
                 : byProcedure.computeIfAbsent(
                         className,
-                        added -> new OfProcedure(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder()));
+                        _ -> new OfProcedure(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder()));
     }
 
     /** Returns a live view of the procedures that were called or run, by class name. */

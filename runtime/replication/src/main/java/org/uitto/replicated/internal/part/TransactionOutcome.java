@@ -72,7 +72,7 @@ public record TransactionOutcome(TransactionOutcome.Header header, List<Object> 
 
     /** Returns the {@link Transact.Outdated#doubt} of a conflict. */
     public String doubt() {
-        return values.isEmpty() ? "" : (String) values.get(0);
+        return values.isEmpty() ? "" : (String) values.getFirst();
     }
 
     public static TransactionOutcome fencedOut() {

@@ -27,7 +27,7 @@ public final class OverloadCounters implements Extension {
 
     /** Returns an action that increments the count of {@code group}. */
     public static Runnable of(ActorSystem<?> system, String group) {
-        return ID.apply(system).counts.computeIfAbsent(group, added -> new LongAdder())::increment;
+        return ID.apply(system).counts.computeIfAbsent(group, _ -> new LongAdder())::increment;
     }
 
     /** Returns the counts of {@code system} by group name. */

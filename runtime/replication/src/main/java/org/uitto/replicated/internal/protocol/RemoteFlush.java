@@ -28,7 +28,7 @@ public final class RemoteFlush {
                 && remote.transport() instanceof ArteryTransport artery) {
             var deadline = TIMEOUT.fromNow(); // Pekko reports a timeout as a success.
             Promise<Done> done = Promise.apply();
-            done.future().onComplete(result -> flushed.complete(deadline.hasTimeLeft()), context.getExecutionContext());
+            done.future().onComplete(_ -> flushed.complete(deadline.hasTimeLeft()), context.getExecutionContext());
             Adapter.actorOf(
                     context,
                     FlushBeforeDeathWatchNotification.props(done, TIMEOUT, artery.association(address))

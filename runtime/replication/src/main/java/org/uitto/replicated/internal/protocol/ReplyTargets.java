@@ -66,7 +66,7 @@ public final class ReplyTargets {
     private static Optional<ActorRef<Object>> get(Accessor accessor, Object command) {
         try {
             return Optional.ofNullable((ActorRef<Object>) accessor.getter().get(command));
-        } catch (ReflectiveOperationException e) {
+        } catch (ReflectiveOperationException _) {
             return Optional.empty(); // A failing accessor counts as no reference.
         }
     }
@@ -127,8 +127,8 @@ public final class ReplyTargets {
                         && !Modifier.isStatic(method.getModifiers())
                         && ActorRef.class.isAssignableFrom(method.getReturnType()))
                 .toList();
-        return found.size() == 1 && PrivateAccess.tryOpen(found.get(0))
-                ? Optional.of(new Accessor(found.get(0)::invoke, true))
+        return found.size() == 1 && PrivateAccess.tryOpen(found.getFirst())
+                ? Optional.of(new Accessor(found.getFirst()::invoke, true))
                 : Optional.empty();
     }
 
@@ -136,6 +136,6 @@ public final class ReplyTargets {
         List<FieldModel> found = ClassModel.of(type).fields().stream()
                 .filter(field -> ActorRef.class.isAssignableFrom(field.type()))
                 .toList();
-        return found.size() == 1 ? Optional.of(new Accessor(found.get(0)::read, false)) : Optional.empty();
+        return found.size() == 1 ? Optional.of(new Accessor(found.getFirst()::read, false)) : Optional.empty();
     }
 }

@@ -33,7 +33,7 @@ public final class TaggedFields {
 
     /** Adds an empty field if {@code isSet}. */
     public TaggedFields addFlag(int tag, boolean isSet) {
-        return isSet ? add(tag, output -> {}) : this;
+        return isSet ? add(tag, _ -> {}) : this;
     }
 
     public TaggedFields addNested(int tag, TaggedFields nested) {

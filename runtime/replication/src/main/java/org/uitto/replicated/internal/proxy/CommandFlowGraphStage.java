@@ -70,7 +70,7 @@ public final class CommandFlowGraphStage<In, Command, Reply> extends GraphStage<
         return new Logic(attributes
                 .getAttribute(ActorAttributes.SupervisionStrategy.class)
                 .map(ActorAttributes.SupervisionStrategy::decider)
-                .orElse(failure -> Supervision.stop())); // stoppingDecider() has another signature in Scala 3.
+                .orElse(_ -> Supervision.stop())); // stoppingDecider() has another signature in Scala 3.
     }
 
     /** The reply or failure of one command; both are null while it is pending. */
@@ -105,7 +105,7 @@ public final class CommandFlowGraphStage<In, Command, Reply> extends GraphStage<
         private long next;
         private long tick;
         private List<Object> batch = new ArrayList<>();
-        private final AsyncCallback<Object> send = createAsyncCallback(ignored -> sendBatch());
+        private final AsyncCallback<Object> send = createAsyncCallback(_ -> sendBatch());
         private @Nullable ActorRef<Object> self;
 
         Logic(scala.Function1<Throwable, Supervision.Directive> decider) {

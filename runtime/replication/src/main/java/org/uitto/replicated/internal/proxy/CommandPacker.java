@@ -191,7 +191,7 @@ public final class CommandPacker {
     private boolean canAddNext(ArrayDeque<PendingCommand> waiting, List<PendingCommand> chosen) {
         return !waiting.isEmpty()
                 && chosen.size() < Math.min(maxCount, settings.maxBatchCommands())
-                && (chosen.isEmpty() || chosen.get(chosen.size() - 1).isFollowedBy(waiting.element()));
+                && (chosen.isEmpty() || chosen.getLast().isFollowedBy(waiting.element()));
     }
 
     private void append(PendingCommand command, SizeLimit maxSize) throws CodecException {

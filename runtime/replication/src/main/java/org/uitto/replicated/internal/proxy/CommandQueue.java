@@ -233,7 +233,7 @@ final class CommandQueue {
                         inSession,
                         term,
                         batch.attempt(),
-                        commands.get(0).number(),
+                        commands.getFirst().number(),
                         firstUnanswered(),
                         isRetry,
                         true,
@@ -284,7 +284,7 @@ final class CommandQueue {
 
     /** Returns the replica that the latest commands were sent to, if it was the leader of {@code term}. */
     Optional<ActorRef<ReplicaInput>> leaderOf(long term) {
-        return latestLeader.filter(leader -> term == termOfLatestLeader);
+        return latestLeader.filter(_ -> term == termOfLatestLeader);
     }
 
     /** Records that the leader's side effects wait for this proxy's acknowledgements. */
@@ -425,7 +425,7 @@ final class CommandQueue {
 
     /** Removes and returns all commands that have no result. */
     List<PendingCommand> takeUnanswered() {
-        List<PendingCommand> all = sent.recallIf(batch -> true);
+        List<PendingCommand> all = sent.recallIf(_ -> true);
         all.addAll(waiting);
         waiting.clear();
         return all;
@@ -491,8 +491,8 @@ final class CommandQueue {
      * began within that part still deduplicates them. A later one does not exist there, and neither does any of its commands.
      */
     void leaveHistory(long sharedIndex) {
-        List<PendingCommand> retries = sent.recallIf(batch -> true);
-        retries.addAll(discardEarlyIf(each -> true));
+        List<PendingCommand> retries = sent.recallIf(_ -> true);
+        retries.addAll(discardEarlyIf(_ -> true));
         latestTerm = 0;
         maxCommandSize = packer.limit();
         packer.setKeyVersion(0);

@@ -105,7 +105,7 @@ public final class CommandRouter {
         LocalActorRef parent = (LocalActorRef) ((ExtendedActorSystem) Adapter.toClassic(system)).systemGuardian();
         return Adapter.toTyped(parent.underlying()
                 .addFunctionRef(
-                        (from, message) -> {
+                        (_, message) -> {
                             // Messages such as PoisonPill must not stop the router.
                             if (!(message instanceof AutoReceivedMessage)) {
                                 if (message instanceof Envelope) {
@@ -238,7 +238,7 @@ public final class CommandRouter {
             proxies = List.copyOf(reporters);
             reporters.clear();
         }
-        refresh.get().whenComplete((done, failure) -> {
+        refresh.get().whenComplete((_, _) -> {
             synchronized (this) {
                 isRefreshing = false;
                 drain(proxies);

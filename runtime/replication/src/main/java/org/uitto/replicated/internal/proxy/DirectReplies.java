@@ -24,7 +24,7 @@ final class DirectReplies {
             openCount.incrementAndGet();
             ReplyTargets.resultOf(caller.replyTo().orElseThrow())
                     .onComplete(
-                            result -> {
+                            _ -> {
                                 count.incrementAndGet(); // First, because the proxy reads them in the other order.
                                 return openCount.decrementAndGet();
                             },

@@ -148,7 +148,7 @@ public final class Proxy extends AbstractBehavior<Object> {
                 .onMessage(MovedCommands.Request.class, this::onRouterRequest)
                 .onMessage(RequestAcknowledgement.class, this::onRequestAcknowledgement)
                 .onMessage(ShutdownDrain.Request.class, this::onDrain)
-                .onSignal(PostStop.class, stopped -> failAll())
+                .onSignal(PostStop.class, _ -> failAll())
                 .onMessageEquals(Tick.INSTANCE, this::onTick)
                 .onMessageEquals(RefreshMembers.INSTANCE, this::onRefreshMembers)
                 .onMessageEquals(GracePeriodOver.INSTANCE, this::onGracePeriodOver)
@@ -370,7 +370,7 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private void sendCommands() {
-        leaders.leader().filter(known -> commands.waitingCount() > 0).ifPresent(known -> {
+        leaders.leader().filter(_ -> commands.waitingCount() > 0).ifPresent(known -> {
             ActorRef<ReplicaInput> replica = setup.locator().at(known.contact());
             commands.flush(replica, setup.locator().isLocal(replica), known.term(), now());
         });

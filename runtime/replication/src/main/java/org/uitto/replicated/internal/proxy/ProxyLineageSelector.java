@@ -151,7 +151,7 @@ final class ProxyLineageSelector {
 
     /** Moves to the later history and returns the report of its leader, unless the followed history turned out to have a leader. */
     Optional<LeaderInfo> endGracePeriod() {
-        Optional<LeaderInfo> next = successor.filter(info -> !isConfirmedInGracePeriod);
+        Optional<LeaderInfo> next = successor.filter(_ -> !isConfirmedInGracePeriod);
         successor = Optional.empty();
         lineage = next.flatMap(LeaderInfo::lineage).orElse(lineage);
         return next;

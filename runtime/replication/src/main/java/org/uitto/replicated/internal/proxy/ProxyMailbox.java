@@ -56,8 +56,7 @@ public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<Mes
     @Override
     public MessageQueue create(Option<ActorRef> owner, Option<ActorSystem> system) {
         if (system.isEmpty() || owner.isEmpty()) {
-            return new Queue(
-                    capacity, () -> {}, (command, isRead) -> Optional.empty(), (command, reason) -> {}, command -> {});
+            return new Queue(capacity, () -> {}, (_, _) -> Optional.empty(), (_, _) -> {}, _ -> {});
         }
         var typed = Adapter.toTyped(system.get());
         String group = group(owner.get());

@@ -142,7 +142,7 @@ final class ReadQueue {
     }
 
     private void queue(long minIndex, PendingCommand read) {
-        ready.computeIfAbsent(minIndex, added -> new ArrayDeque<>()).add(read);
+        ready.computeIfAbsent(minIndex, _ -> new ArrayDeque<>()).add(read);
     }
 
     /**
@@ -236,7 +236,7 @@ final class ReadQueue {
             return new ReadBatch(
                     returnAddress,
                     batch.attempt(),
-                    message.commands().get(0).number(),
+                    message.commands().getFirst().number(),
                     minIndex,
                     message.payload(),
                     true,
@@ -340,7 +340,7 @@ final class ReadQueue {
         long minIndex = attempt.minIndex() == ReadBatch.BY_LEASE ? appliedIndex : attempt.minIndex();
         read.refusals = isRefusedByAll ? null : refusals;
         (isRefusedByAll ? paused : ready)
-                .computeIfAbsent(minIndex, added -> new ArrayDeque<>())
+                .computeIfAbsent(minIndex, _ -> new ArrayDeque<>())
                 .addFirst(read);
         return Optional.empty();
     }
@@ -361,7 +361,7 @@ final class ReadQueue {
      */
     boolean suspectsLeader(long nowNanos) {
         ArrayDeque<PendingCommand> byLease = ready.get(ReadBatch.BY_LEASE);
-        return (!needsIndex.isEmpty() && (wasRequestOverdue || isLate(needsIndex.get(0), nowNanos)))
+        return (!needsIndex.isEmpty() && (wasRequestOverdue || isLate(needsIndex.getFirst(), nowNanos)))
                 || (byLease != null && isLate(byLease.getFirst(), nowNanos));
     }
 
@@ -406,7 +406,7 @@ final class ReadQueue {
     private void requeue(SentReads lost) {
         List<PendingCommand> reads = lost.batch().takePending();
         waitingCount += reads.size();
-        ArrayDeque<PendingCommand> queue = ready.computeIfAbsent(lost.minIndex(), added -> new ArrayDeque<>());
+        ArrayDeque<PendingCommand> queue = ready.computeIfAbsent(lost.minIndex(), _ -> new ArrayDeque<>());
         for (int i = reads.size() - 1; i >= 0; i--) {
             queue.addFirst(reads.get(i));
         }
@@ -427,7 +427,7 @@ final class ReadQueue {
         resumePaused();
         sent.forEach(this::requeue);
         sent.clear();
-        return takeWaitingIf(read -> true);
+        return takeWaitingIf(_ -> true);
     }
 
     /** Removes and returns the chosen reads among those that wait to be sent. */

@@ -27,7 +27,7 @@ final class Routes {
         this.actors = actors;
         this.indexOf = indexOf;
         this.held = held;
-        this.only = held.isEmpty() && actors.stream().allMatch(actors.get(0)::equals) ? actors.get(0) : null;
+        this.only = held.isEmpty() && actors.stream().allMatch(actors.getFirst()::equals) ? actors.getFirst() : null;
     }
 
     List<ActorRef<Object>> actors() {

@@ -14,7 +14,7 @@ public final class SendFailure {
      */
     public static void failed(Object message, ReplicationException reason, UndeliveredCommands.Reporter undelivered) {
         if (message instanceof StreamedCommands run) {
-            ReplyHandler.Stream stream = new ReplyHandler.Stream(run.stream(), unused -> {});
+            ReplyHandler.Stream stream = new ReplyHandler.Stream(run.stream(), _ -> {});
             for (int i = 0; i < run.commands().size(); i++) {
                 stream.command(run.firstTicket() + i).failed(reason);
             }

@@ -33,7 +33,7 @@ final class SentBatch {
     private boolean hasNewResults;
     private boolean isDelayed;
     private long progressNanos;
-    private Listener listener = isCommitted -> {};
+    private Listener listener = _ -> {};
 
     /**
      * Records a sent batch.
@@ -48,7 +48,7 @@ final class SentBatch {
         this.term = term;
         this.sentAtNanos = sentAtNanos;
         this.progressNanos = sentAtNanos;
-        this.firstNumber = commands.get(0).number();
+        this.firstNumber = commands.getFirst().number();
         this.commands = commands.toArray(new PendingCommand[0]);
         this.pendingCount = commands.size();
         int maxSendCount = 0;
@@ -185,6 +185,6 @@ final class SentBatch {
 
     /** Removes and returns all pending commands. */
     List<PendingCommand> takePending() {
-        return takeIf(command -> true);
+        return takeIf(_ -> true);
     }
 }

@@ -60,14 +60,14 @@ public final class ShutdownDrain implements Extension {
         shutdown.addTask(
                 first,
                 "uitto-deliver-commands",
-                () -> drainWithin(first, proxies).thenApply(isDrained -> Done.done()));
+                () -> drainWithin(first, proxies).thenApply(_ -> Done.done()));
         shutdown.addTask(
                 last,
                 "uitto-deliver-last-commands",
                 () -> drainWithin(last, proxies)
                         .thenCompose(isDrained ->
                                 isDrained ? CompletableFuture.<Void>completedFuture(null) : request(proxies, true))
-                        .thenApply(done -> failHeld()));
+                        .thenApply(_ -> failHeld()));
         var unused = CompletionStageConverter.direct(system.getWhenTerminated()).thenRun(this::failHeld);
     }
 

@@ -58,7 +58,7 @@ public final class GroupClasses {
                     .declaredClasses()
                     .filter(GroupClasses::isOfApplication)
                     .toList());
-        } catch (LinkageError | TypeNotPresentException e) {
+        } catch (LinkageError | TypeNotPresentException _) {
             return Optional.empty(); // It needs an absent library, so no value has this class.
         }
     }
@@ -112,7 +112,7 @@ public final class GroupClasses {
             return id == NO_ID
                     ? Optional.of(Class.forName(name, false, loader))
                     : kryo.versions().classOf(id);
-        } catch (ClassNotFoundException | LinkageError e) {
+        } catch (ClassNotFoundException | LinkageError _) {
             return Optional.empty();
         }
     }

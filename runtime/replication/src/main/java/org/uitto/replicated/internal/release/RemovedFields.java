@@ -34,7 +34,7 @@ public final class RemovedFields {
     private final Set<Field> named = ConcurrentHashMap.newKeySet();
 
     /** Whether data of a class, by its name, may still need a migration that this release has removed. */
-    private volatile Predicate<String> needsMigration = name -> false;
+    private volatile Predicate<String> needsMigration = _ -> false;
 
     /** @param part the name of the field, after that of its class and a dot if the class has no id */
     private record Field(int classId, String part) {

@@ -30,7 +30,7 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
 
     @Override
     ReceiveBuilder<ReplicaInput> ownCases(ReceiveBuilder<ReplicaInput> cases) {
-        return cases.onMessage(ReplicaInput.CheckInheritedState.class, handling(check -> onSnapshotCheck()));
+        return cases.onMessage(ReplicaInput.CheckInheritedState.class, handling(_ -> onSnapshotCheck()));
     }
 
     /** Applies one batch of committed entries. */

@@ -105,9 +105,9 @@ final class AwaitingState<Command, Event, State> extends Replica<Command, Event,
     ReceiveBuilder<ReplicaInput> ownCases(ReceiveBuilder<ReplicaInput> cases) {
         return cases.onMessage(
                         ReplicaInput.StateInherited.class,
-                        inherited -> wantsState() && !replica.repair.isLost(),
+                        _ -> wantsState() && !replica.repair.isLost(),
                         this::onInherited)
-                .onMessage(ReplicaInput.CheckInheritedState.class, check -> wantsState(), handling(check -> onCheck()));
+                .onMessage(ReplicaInput.CheckInheritedState.class, _ -> wantsState(), handling(_ -> onCheck()));
     }
 
     private boolean wantsState() {

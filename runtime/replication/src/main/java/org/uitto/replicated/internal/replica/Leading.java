@@ -158,9 +158,9 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
     @Override
     ReceiveBuilder<ReplicaInput> ownCases(ReceiveBuilder<ReplicaInput> cases) {
         return super.ownCases(cases.onMessage(CommandBatch.class, handling(this::onCommands)))
-                .onMessage(ReplicaInput.FlushProposals.class, handling(flush -> onFlushProposals()))
+                .onMessage(ReplicaInput.FlushProposals.class, handling(_ -> onFlushProposals()))
                 .onMessage(GetReadIndex.class, handling(this::onReadIndexRequest))
-                .onMessage(OpenSession.class, request -> !isTransferring, handling(this::onOpenSession))
+                .onMessage(OpenSession.class, _ -> !isTransferring, handling(this::onOpenSession))
                 .onMessage(ReplicaInput.Acknowledgement.class, this::onAcknowledgement)
                 .onMessage(ReplicaInput.Flushed.class, flushed -> {
                     leadership.deliveries().onFlushed(flushed);
@@ -172,7 +172,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
                 })
                 .onMessage(ReplicaInput.FreeIdleSessions.class, handling(leadership::freeIdleSessions))
                 .onMessage(TimerFired.class, handling(this::onTimerFired))
-                .onMessage(ReplicaInput.ContinueClockCorrection.class, handling(tick -> {
+                .onMessage(ReplicaInput.ContinueClockCorrection.class, handling(_ -> {
                     clockCorrection.step(holdsTimers());
                     resumeCommands();
                 }));
@@ -404,7 +404,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
 
     @Override
     void onRaftStatus(GroupStatus status) {
-        replica.comparison.onStatus(status).filter(entry -> !isTransferring).ifPresent(this::propose);
+        replica.comparison.onStatus(status).filter(_ -> !isTransferring).ifPresent(this::propose);
         resumeCommands();
         resumeReads();
         replica.release.onRaftStatusOfLeader(status);

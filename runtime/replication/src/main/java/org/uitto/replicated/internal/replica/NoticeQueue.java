@@ -126,9 +126,9 @@ final class NoticeQueue<State> {
             if (opened != null) {
                 replica.restorer.onOpening();
                 if (notices.peek() instanceof StateReplaced && replica.applied.isComparable()) {
-                    opened = opened.thenCombine(replacement.start(), (snapshot, sampled) -> snapshot);
+                    opened = opened.thenCombine(replacement.start(), (snapshot, _) -> snapshot);
                 }
-                var unused = opened.whenComplete((result, failure) -> replica.execute(() -> {}));
+                var unused = opened.whenComplete((_, _) -> replica.execute(() -> {}));
             }
         }
         return opened == null || opened.isDone();

@@ -63,7 +63,7 @@ final class PartEventReader {
                         replyTo -> new GetEntries(index + 1, lastIndex, PAGE_BYTES, replyTo),
                         TIMEOUT,
                         replica.actor.getSystem().scheduler()))
-                .whenCompleteAsync((entries, failure) -> onEntries(entries), replica::execute);
+                .whenCompleteAsync((entries, _) -> onEntries(entries), replica::execute);
     }
 
     private void onEntries(@Nullable Entries entries) {

@@ -210,9 +210,7 @@ final class Purger extends AbstractBehavior<Purger.Input> {
             }
         } else if (!isBusy && markLimit() < markIndex) {
             isBusy = true; // The replica has installed the snapshot of a peer that does not run a part.
-            run(
-                    List.of(step("recording that erased data has returned", this::storeMark, done -> {})),
-                    FIRST_RETRY_DELAY);
+            run(List.of(step("recording that erased data has returned", this::storeMark, _ -> {})), FIRST_RETRY_DELAY);
         } else if (!isBusy && hasDeferred()) {
             Duration wait = pause();
             if (!timers.isTimerActive(REPETITION)) {
@@ -280,8 +278,8 @@ final class Purger extends AbstractBehavior<Purger.Input> {
                                 "rewriting the event history",
                                 parts.feed(),
                                 done -> new HistoryPurge.Rewrite(targetIndex, done)),
-                        step("compacting the journal", this::scrubJournal, done -> completedIndex = targetIndex),
-                        step("recording that the erased data is removed", this::storeMark, done -> {
+                        step("compacting the journal", this::scrubJournal, _ -> completedIndex = targetIndex),
+                        step("recording that the erased data is removed", this::storeMark, _ -> {
                             pacer.onPurged(Duration.ofNanos(workNanos), platform.nanoTime());
                             onPurged();
                         })),
@@ -317,7 +315,7 @@ final class Purger extends AbstractBehavior<Purger.Input> {
             scheduleIfDue();
             return;
         }
-        Step step = steps.get(0);
+        Step step = steps.getFirst();
         activity = step.activity();
         long startNanos = platform.nanoTime();
         getContext()
@@ -336,7 +334,7 @@ final class Purger extends AbstractBehavior<Purger.Input> {
 
     private void retry(List<Step> steps, Duration retryDelay, Throwable failure) {
         Throwable cause = StageFailures.causeOf(failure);
-        activity = "retrying, because " + steps.get(0).activity() + " failed: " + cause.getMessage();
+        activity = "retrying, because " + steps.getFirst().activity() + " failed: " + cause.getMessage();
         Duration doubled = retryDelay.multipliedBy(2);
         Duration nextDelay = doubled.compareTo(MAX_RETRY_DELAY) < 0 ? doubled : MAX_RETRY_DELAY;
         if (retryDelay.equals(MAX_RETRY_DELAY)) {
@@ -350,7 +348,7 @@ final class Purger extends AbstractBehavior<Purger.Input> {
     }
 
     private static <M> Step step(String activity, ActorRef<M> actor, Function<CompletableFuture<Void>, M> request) {
-        return step(activity, () -> ask(actor, request), done -> {});
+        return step(activity, () -> ask(actor, request), _ -> {});
     }
 
     private static <M, T> CompletionStage<T> ask(ActorRef<M> actor, Function<CompletableFuture<T>, M> request) {

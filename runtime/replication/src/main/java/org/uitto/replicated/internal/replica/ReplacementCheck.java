@@ -28,7 +28,7 @@ final class ReplacementCheck<State> {
         index = replica.applied.index();
         sampleNumber = replica.comparison.sampleNumber();
         replaced = replica.applied.version().sample(sampleNumber);
-        return replaced.handle((sample, failure) -> true);
+        return replaced.handle((_, _) -> true);
     }
 
     /** Compares the samples in the background, once the new state has reached the index of the replaced one. */

@@ -167,15 +167,15 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
                         handling(reply -> replica.requests.onTransferReply(reply, replica.leader.other())))
                 .onMessage(ChangeMembers.class, handling(replica.requests::changeMembers))
                 .onMessage(Comparison.class, handling(this::onComparison))
-                .onMessage(ChunkingEnabled.class, handling(agreed -> onChunkingEnabled()))
-                .onMessage(ReplicaInput.CheckMemory.class, handling(check -> onCheckMemory()))
+                .onMessage(ChunkingEnabled.class, handling(_ -> onChunkingEnabled()))
+                .onMessage(ReplicaInput.CheckMemory.class, handling(_ -> onCheckMemory()))
                 .onMessage(ReplicaInput.RunTask.class, this::onTask)
                 .onMessage(
                         ReplicaInput.StateInherited.class,
                         handling(late -> replica.applied.diskStore().ifPresent(store -> store.discard(late.state()))))
-                .onMessage(ReplicaInput.OfOnePhase.class, late -> this) // Its phase has ended.
-                .onMessage(StopReplica.class, stop -> stop())
-                .onSignal(PostStop.class, handling(stopped -> onPostStop()))
+                .onMessage(ReplicaInput.OfOnePhase.class, _ -> this) // Its phase has ended.
+                .onMessage(StopReplica.class, _ -> stop())
+                .onSignal(PostStop.class, handling(_ -> onPostStop()))
                 .build();
     }
 

@@ -207,8 +207,7 @@ final class ReplicaContext<Command, Event, State> {
                 setup.clock(),
                 overloaded,
                 this::execute,
-                command ->
-                        repair.dispute().filter(reason -> !machine.isAllowedInDispute(applied.state(), command, true)),
+                command -> repair.dispute().filter(_ -> !machine.isAllowedInDispute(applied.state(), command, true)),
                 () -> leader.other().isPresent() && release.hasUnreadableValues());
         ActorRef<ReplicaInput> replica = actor.getSelf();
         setup.version().whenAtLeast(ProtocolVersion.SECOND, () -> replica.tell(new ChunkingEnabled()));

@@ -50,7 +50,7 @@ final class SharedTimers<State> implements ReplicaTimers<Object, State> {
             parts.forEachChanged(
                     lastState,
                     state,
-                    (part, own) -> byPart.computeIfAbsent(part, added -> factory.apply(of -> parts.timersOf(part, of)))
+                    (part, own) -> byPart.computeIfAbsent(part, _ -> factory.apply(of -> parts.timersOf(part, of)))
                             .onSignal(own, leading));
             lastState = state;
         }

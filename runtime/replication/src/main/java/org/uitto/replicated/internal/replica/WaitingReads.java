@@ -295,7 +295,7 @@ final class WaitingReads<Command, Event, State> {
         if (result.isDone()) {
             return resultOf(batch, number, result);
         }
-        var unused = result.whenComplete((message, failure) -> replica.execute(() -> {
+        var unused = result.whenComplete((_, _) -> replica.execute(() -> {
             replies.add(batch.proxy(), resultOf(batch, number, result));
             sendSoon();
         }));

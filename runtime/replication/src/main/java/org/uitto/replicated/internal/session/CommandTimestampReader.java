@@ -30,7 +30,7 @@ public final class CommandTimestampReader {
     private static long timeMillis(Input entry) {
         try {
             return CommandEntry.read(entry).timeMillis();
-        } catch (CodecException e) {
+        } catch (CodecException _) {
             return 0; // Written by a version with another format. Nothing depends on the time.
         }
     }

@@ -39,7 +39,7 @@ public final class LeaderSession {
     private long requestedFor;
 
     /** Tests whether the proxy has completed a command before an earlier one. */
-    private LongPredicate isComplete = number -> false;
+    private LongPredicate isComplete = _ -> false;
 
     long latestAttempt;
     private boolean isIdle;

@@ -31,9 +31,9 @@ public final class ReadOnlyResults {
     public void add(ReadOnlyResult result, @Nullable String entityId) {
         result.entityId = entityId;
         byNumber.put(result.origin.number(), result);
-        unlogged.computeIfAbsent(entityId, first -> new ArrayDeque<>(2)).add(result);
+        unlogged.computeIfAbsent(entityId, _ -> new ArrayDeque<>(2)).add(result);
         for (int i = 1; i < result.participants.size(); i++) {
-            unlogged.computeIfAbsent(result.participants.get(i), first -> new ArrayDeque<>(2))
+            unlogged.computeIfAbsent(result.participants.get(i), _ -> new ArrayDeque<>(2))
                     .add(result);
         }
     }

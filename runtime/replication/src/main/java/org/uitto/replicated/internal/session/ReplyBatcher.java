@@ -58,7 +58,7 @@ final class ReplyBatcher {
 
     public void add(ActorRef<ProxyInput> proxy, CommandResult result) {
         if (proxy != latestProxy) {
-            latestBatch = batches.computeIfAbsent(proxy, added -> new Batch());
+            latestBatch = batches.computeIfAbsent(proxy, _ -> new Batch());
             latestProxy = proxy;
         }
         Batch batch = latestBatch;

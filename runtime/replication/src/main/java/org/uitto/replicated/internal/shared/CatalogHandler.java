@@ -52,7 +52,7 @@ final class CatalogHandler {
                 .tokenRefusal(retire.token())
                 .or(() -> Optional.of("The leader still runs " + retire.part()
                                 + ". First deploy a release without it to all nodes")
-                        .filter(any -> log.types().containsKey(retire.part())));
+                        .filter(_ -> log.types().containsKey(retire.part())));
         if (refusal.isPresent()) {
             throw new RejectionException(Rejection.of(refusal.get() + "."));
         }

@@ -86,7 +86,7 @@ final class PartFiles {
                     }
                     return new Saved(value, folder, own, rewriteProgress, hasErasedData);
                 })
-                .whenComplete((saved, failure) -> {
+                .whenComplete((_, failure) -> {
                     if (failure != null) {
                         delete(folder);
                     }

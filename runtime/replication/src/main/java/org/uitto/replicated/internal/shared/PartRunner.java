@@ -60,7 +60,7 @@ final class PartRunner {
     /** The number of applied events after those of the snapshot. */
     private int appliedCount;
 
-    private Consumer<Throwable> onFailure = failure -> {};
+    private Consumer<Throwable> onFailure = _ -> {};
     private boolean isWaiting;
     private boolean isRunning;
     private boolean isStopped;
@@ -114,7 +114,7 @@ final class PartRunner {
     private void await(CompletionStage<?> task) {
         isWaiting = true;
         task.whenCompleteAsync(
-                (done, failure) -> {
+                (_, failure) -> {
                     isWaiting = false;
                     if (failure != null && !isStopped) {
                         onFailure.accept(StageFailures.causeOf(failure));
@@ -163,7 +163,7 @@ final class PartRunner {
                 .thenComposeAsync(
                         saved -> CompletableFuture.completedFuture(saved)
                                 .thenCompose(this::openStore)
-                                .whenComplete((table, failure) -> files.delete(saved.folder())),
+                                .whenComplete((_, _) -> files.delete(saved.folder())),
                         replica);
     }
 

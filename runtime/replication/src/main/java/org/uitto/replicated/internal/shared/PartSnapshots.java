@@ -136,8 +136,8 @@ final class PartSnapshots {
         for (Row row : base.catalog.rows()) {
             if (base.stateOf(row) == null && !base.catalog.isRetired(row.name())) {
                 carriedFiles.addAll(files.of(row));
-                progress.compute(row.name(), (name, none) -> rewriteProgress.get(name));
-                unpurged.compute(row.name(), (name, none) -> unpurgedIndexes.get(name));
+                progress.compute(row.name(), (name, _) -> rewriteProgress.get(name));
+                unpurged.compute(row.name(), (name, _) -> unpurgedIndexes.get(name));
             }
         }
         CompletionStage<Map<Row, Saved>> stores = saveStores.apply(base);
@@ -165,8 +165,8 @@ final class PartSnapshots {
         Map<String, Row> rows = parts.keySet().stream().collect(Collectors.toMap(Row::name, row -> row));
         return host.readForCarrying(
                         rows.keySet(),
-                        (name, event) -> parts.computeIfPresent(rows.get(name), (row, part) -> part.with(event)))
-                .thenApply(done -> parts);
+                        (name, event) -> parts.computeIfPresent(rows.get(name), (_, part) -> part.with(event)))
+                .thenApply(_ -> parts);
     }
 
     /** See {@link org.uitto.replicated.internal.machine.Parts#onSnapshotStored}. */

@@ -112,7 +112,7 @@ final class ProcedureHandler implements CallHandler<SharedState> {
 
     private static TransactionOutcome outcomeOf(Decision<?, ?> ofTransaction) {
         List<Step> steps = ofTransaction.steps();
-        return (TransactionOutcome) ((Step.Reply) steps.get(steps.size() - 1)).message();
+        return (TransactionOutcome) ((Step.Reply) steps.getLast()).message();
     }
 
     private static TransactionOutcome replyWithoutRequest(ExpandedCall expanded) {
@@ -141,7 +141,7 @@ final class ProcedureHandler implements CallHandler<SharedState> {
                         commands -> store.load(runners.committed(), commands, () -> loaded.complete(true)),
                         setup.replica());
         long index = host.appliedIndex();
-        return loaded.thenCompose(done -> host.appliedIndex() < index
+        return loaded.thenCompose(_ -> host.appliedIndex() < index
                 ? completedFuture(new Rejection(ErrorCode.PART_STARTING, "The replica is restoring its state."))
                 : readAgain(call, loadCount + 1));
     }
@@ -190,7 +190,7 @@ final class ProcedureHandler implements CallHandler<SharedState> {
             }
             try {
                 return expand();
-            } catch (ProcedureCall.Interruption e) {
+            } catch (ProcedureCall.Interruption _) {
                 if (failure != null) {
                     onRefused(call);
                     throw failure;
@@ -273,7 +273,7 @@ final class ProcedureHandler implements CallHandler<SharedState> {
             ProcedureRehearsal rehearsal = new ProcedureRehearsal(context.system(), state, missing, replies);
             return CompletableFuture.<List<?>>supplyAsync(
                             () -> rehearsal.run(call), setup.stores().provider().readExecutor())
-                    .exceptionally(failure -> missing);
+                    .exceptionally(_ -> missing);
         }
 
         private ProcedureCall.Interruption interrupt(Result result) {

@@ -34,7 +34,7 @@ final class ProcedureRehearsal implements ProcedureCall.Source {
             if (expansion.request() != null) {
                 commands.add(expansion.request());
             }
-        } catch (ProcedureCall.Interruption e) {
+        } catch (ProcedureCall.Interruption _) {
             // The next expansion gets further.
         }
         return commands;

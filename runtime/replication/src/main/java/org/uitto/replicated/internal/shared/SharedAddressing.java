@@ -45,7 +45,7 @@ public final class SharedAddressing implements EntityAddressing {
         } else if (command instanceof ProcedureCall call) {
             return new Address(call.mailbox(), 0, command, null, false, "");
         } else if (command instanceof Transact request) {
-            return new Address(request.participants().get(0), 0, command, null, false, "");
+            return new Address(request.participants().getFirst(), 0, command, null, false, "");
         } else if (command instanceof InPart inPart) {
             Address own = of(inPart.part()).addressOf(inPart.value());
             return new Address(

@@ -53,7 +53,7 @@ final class SharedLeadership {
     void hold(AwaitPart command) {
         mailboxes.hold(command.key());
         heldByPart
-                .computeIfAbsent(InPart.partOf(command.key()), part -> new ArrayList<>())
+                .computeIfAbsent(InPart.partOf(command.key()), _ -> new ArrayList<>())
                 .add(command.key());
         heldCount++;
     }

@@ -34,7 +34,7 @@ public final class SharedLog {
     private final Map<String, PartType> types = new ConcurrentSkipListMap<>();
 
     private volatile Catalog catalog = Catalog.EMPTY;
-    private volatile Consumer<String> onAttached = part -> {};
+    private volatile Consumer<String> onAttached = _ -> {};
 
     /** @param onParts receives the names in each committed catalog, on the replica's thread */
     public SharedLog(SharedAddressing addressing, Consumer<LogCommand.PartNames> onParts) {
@@ -126,7 +126,7 @@ public final class SharedLog {
         @Override
         public StateMachineDefinition<Object, Object, SharedState> definition() {
             return new StateMachineDefinition<>(
-                    context -> {
+                    _ -> {
                         throw needsReplica();
                     },
                     log.addressing,

@@ -249,7 +249,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
     }
 
     private Object replyTo(SharedState state, InPart read) {
-        return ((Step.Reply) read(state, read).steps().get(0)).message();
+        return ((Step.Reply) read(state, read).steps().getFirst()).message();
     }
 
     /** Returns the runner that can handle {@code command}, or rejects it. */
@@ -334,8 +334,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         Map<String, List<InPart>> byPart = new LinkedHashMap<>();
         for (Object event : events) {
             if (event instanceof InPart inPart) {
-                byPart.computeIfAbsent(inPart.part(), first -> new ArrayList<>())
-                        .add(inPart);
+                byPart.computeIfAbsent(inPart.part(), _ -> new ArrayList<>()).add(inPart);
             } else {
                 after = CatalogHandler.apply(after, event);
                 byPart.keySet().removeIf(after.catalog::isRetired);

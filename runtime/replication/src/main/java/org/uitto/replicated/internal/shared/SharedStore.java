@@ -148,7 +148,7 @@ final class SharedStore implements StateStore<SharedState> {
     private void addIfOnDisk(InPart value, Map<PartRunner, List<Object>> byPart) {
         PartRunner runner = runners.running(value.part());
         if (runner != null && runner.store.usesDisk()) {
-            byPart.computeIfAbsent(runner, first -> new ArrayList<>()).add(runners.decoded(value));
+            byPart.computeIfAbsent(runner, _ -> new ArrayList<>()).add(runners.decoded(value));
         }
     }
 
@@ -226,7 +226,7 @@ final class SharedStore implements StateStore<SharedState> {
     @Override
     public List<ViewStatus> views() {
         List<ViewStatus> all = new ArrayList<>();
-        runners.forEach(runners.committed(), (runner, own) -> all.addAll(runner.store.views()));
+        runners.forEach(runners.committed(), (runner, _) -> all.addAll(runner.store.views()));
         return all;
     }
 
@@ -250,13 +250,13 @@ final class SharedStore implements StateStore<SharedState> {
 
     @Override
     public void forgetViewDifferences(String source) {
-        runners.forEach(runners.committed(), (runner, own) -> runner.store.forgetViewDifferences(source));
+        runners.forEach(runners.committed(), (runner, _) -> runner.store.forgetViewDifferences(source));
     }
 
     @Override
     public byte[] builtViews() {
         Map<String, byte[]> byPart = new HashMap<>(runners.builtViews);
-        runners.all().forEach(runner -> byPart.computeIfAbsent(runner.row.name(), part -> runner.store.builtViews()));
+        runners.all().forEach(runner -> byPart.computeIfAbsent(runner.row.name(), _ -> runner.store.builtViews()));
         return BytesByPart.join(byPart);
     }
 
@@ -268,7 +268,7 @@ final class SharedStore implements StateStore<SharedState> {
     @Override
     public CompletionStage<?> purge(SharedState state, long index) {
         runners.snapshots.keepErasedFrom(index + 1);
-        return onEachDisk(state, (runner, own) -> runner.store.purge(own, index).thenApply(done -> true));
+        return onEachDisk(state, (runner, own) -> runner.store.purge(own, index).thenApply(_ -> true));
     }
 
     @Override

@@ -97,7 +97,7 @@ final class TransactionHandler {
     Decision<Object, SharedState> handle(SharedState state, Transact request, Handling trace) {
         Transact.Header header = request.header();
         if (header.mode() == Transact.Mode.READ) {
-            Object reply = read(state, request.values().get(0), trace);
+            Object reply = read(state, request.values().getFirst(), trace);
             return answer(state, request, TransactionOutcome.read(reply, hashOf(reply)));
         }
         if (request.hasKey()) {
@@ -259,10 +259,7 @@ final class TransactionHandler {
             for (int i = header.hashes().size(); i < request.values().size(); i++) {
                 InPart step = request.values().get(i);
                 if (!write(step)) {
-                    return answer(
-                            before,
-                            request,
-                            TransactionOutcome.refused(replies.size() - 1, replies.get(replies.size() - 1)));
+                    return answer(before, request, TransactionOutcome.refused(replies.size() - 1, replies.getLast()));
                 } else if (replies.size() - 1 == header.resultStep()
                         && replies.get(header.resultStep()) == NoReply.INSTANCE) {
                     throw rejection(

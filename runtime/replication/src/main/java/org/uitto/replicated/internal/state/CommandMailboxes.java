@@ -118,7 +118,7 @@ final class CommandMailboxes<Command> implements Mailboxes<Command> {
     void enqueue(QueuedCommand<Command> queued, boolean isFirst) {
         queued.hasLeftSession = true;
         for (int i = 0; i < queued.entityCount(); i++) {
-            Mailbox mailbox = byEntity.computeIfAbsent(queued.entityAt(i), added -> new Mailbox());
+            Mailbox mailbox = byEntity.computeIfAbsent(queued.entityAt(i), _ -> new Mailbox());
             if (isFirst) {
                 mailbox.commands.addFirst(queued);
             } else {
@@ -131,7 +131,7 @@ final class CommandMailboxes<Command> implements Mailboxes<Command> {
         }
         if (queued.session != null) {
             bySession
-                    .computeIfAbsent(queued.session, added -> new LinkedHashMap<>())
+                    .computeIfAbsent(queued.session, _ -> new LinkedHashMap<>())
                     .put(queued.origin.number(), queued);
             sessionCommandCount++;
         }
@@ -148,7 +148,7 @@ final class CommandMailboxes<Command> implements Mailboxes<Command> {
         if (queued.participants != null) {
             transactions.remove(queued);
         }
-        bySession.computeIfPresent(queued.session, (session, commands) -> {
+        bySession.computeIfPresent(queued.session, (_, commands) -> {
             sessionCommandCount--;
             commands.remove(queued.origin.number());
             return commands.isEmpty() ? null : commands;
@@ -185,7 +185,7 @@ final class CommandMailboxes<Command> implements Mailboxes<Command> {
 
     @Override
     public void hold(@Nullable String entityId) {
-        byEntity.computeIfAbsent(entityId, added -> new Mailbox()).holdCount++;
+        byEntity.computeIfAbsent(entityId, _ -> new Mailbox()).holdCount++;
         ready.remove(entityId);
     }
 

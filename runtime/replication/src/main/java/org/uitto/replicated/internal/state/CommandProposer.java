@@ -382,8 +382,7 @@ final class CommandProposer<Command, Event, State> {
         // In a mailbox it would delay other clients, and a handler with a barrier may have acted.
         boolean mayWait = !queued.hasLeftSession && !decision.hasBarrier();
         if (mayWait && !ReadOnlyResults.canLog(outdated, maxStoredReplyBytes(), maxTotalBytes)) {
-            session.awaitAcknowledgement(
-                    outdated.get(outdated.size() - 1).origin().number());
+            session.awaitAcknowledgement(outdated.getLast().origin().number());
             return false;
         }
         for (ReadOnlyResult result : outdated) {

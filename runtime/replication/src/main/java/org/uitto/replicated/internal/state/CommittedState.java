@@ -72,7 +72,7 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
     final EventlessRanges eventless = new EventlessRanges();
     private final MoveBoundaries moves = new MoveBoundaries();
     Erasures erasures = Erasures.NONE;
-    private NoOpObserver noOpObserver = (array, offset, length) -> {};
+    private NoOpObserver noOpObserver = (_, _, _) -> {};
     Runnable roomCheck = () -> {};
     State state;
     Sessions sessions = new Sessions();

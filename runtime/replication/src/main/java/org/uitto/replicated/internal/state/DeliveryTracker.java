@@ -35,7 +35,7 @@ public final class DeliveryTracker {
         long sent;
         private long requested;
         private long delivered;
-        private LongPredicate isDeliveredEarly = position -> false;
+        private LongPredicate isDeliveredEarly = _ -> false;
         private int silentChecks;
         private long received;
 
@@ -155,12 +155,12 @@ public final class DeliveryTracker {
     /** Returns the path of the reply to the command of {@code origin}. */
     Path throughProxy(CommandOrigin origin) {
         long session = origin.header().session();
-        return paths.computeIfAbsent(session, added -> new ThroughProxy(origin.proxy(), session));
+        return paths.computeIfAbsent(session, _ -> new ThroughProxy(origin.proxy(), session));
     }
 
     /** Returns whether the messages of the first {@code stepCount} side effects have reached the actor system at {@code address}. */
     boolean haveArrived(Address address, long stepCount) {
-        Path path = paths.computeIfAbsent(address, added -> new Direct(address));
+        Path path = paths.computeIfAbsent(address, _ -> new Direct(address));
         path.sent = Math.max(path.sent, stepCount);
         return path.hasDelivered(stepCount);
     }

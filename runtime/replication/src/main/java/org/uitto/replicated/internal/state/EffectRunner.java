@@ -154,7 +154,7 @@ final class EffectRunner<Event, State> {
     }
 
     private EffectQueue queueOf(@Nullable String entityId) {
-        return queues.computeIfAbsent(entityId, added -> new EffectQueue());
+        return queues.computeIfAbsent(entityId, _ -> new EffectQueue());
     }
 
     private static int counterOf(@Nullable String entityId) {
@@ -283,7 +283,7 @@ final class EffectRunner<Event, State> {
         List<Event> events = handled.decision.events();
         slowHandlers.check(
                 "thenRun after",
-                events.isEmpty() ? null : entities.subjectOf(events.get(0)).content(),
+                events.isEmpty() ? null : entities.subjectOf(events.getFirst()).content(),
                 handled.entityId);
         return true;
     }

@@ -278,7 +278,7 @@ public final class LeaderTermState<Command, Event, State> {
         expiry.check();
         while (!isFull()) {
             QueuedCommand<Command> next = setup.dispute().get().isEmpty()
-                    ? mailboxes.poll(any -> true)
+                    ? mailboxes.poll(_ -> true)
                     : mailboxes.poll(queued -> queued.session != null
                             || machine.isAllowedInDispute(proposer.speculative, queued.command, false));
             if (next == null) {

@@ -173,8 +173,8 @@ final class LogEventReader<Event, State> {
         input.setPosition(event.length);
         Optional<Object> outline = placeholder(input, 0, writtenAs);
         try {
-            return outline.isPresent() ? outline.get() : codec.read(new Input(event), writtenAs, omission -> {});
-        } catch (CodecException e) {
+            return outline.isPresent() ? outline.get() : codec.read(new Input(event), writtenAs, _ -> {});
+        } catch (CodecException _) {
             return null; // An event that erases data has no value of the application.
         }
     }
@@ -312,8 +312,8 @@ final class LogEventReader<Event, State> {
         int start = events.position();
         Optional<Object> event;
         try {
-            event = Optional.of(reader.read(events, writtenAs, omission -> {}));
-        } catch (CodecException e) {
+            event = Optional.of(reader.read(events, writtenAs, _ -> {}));
+        } catch (CodecException _) {
             event = placeholder(events, start, writtenAs);
         }
         return event.map(read -> entities.subjectOf(read).entityId()).filter(id -> !id.isEmpty());

@@ -121,7 +121,7 @@ public final class SnapshotCodec {
     public static List<Integer> removedFieldHashes(SnapshotBytes snapshot) {
         try {
             return RemovedFields.hashesIn(open(snapshot).metadata());
-        } catch (CodecException | KryoException e) {
+        } catch (CodecException | KryoException _) {
             return List.of(); // The snapshot of another kind of state machine. Corruption is found by its checksum.
         }
     }

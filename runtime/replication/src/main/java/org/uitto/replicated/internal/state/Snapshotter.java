@@ -362,7 +362,7 @@ public final class Snapshotter implements SnapshotControl {
             return true;
         }
         isAwaitingPurge = true;
-        context.pipeToSelf(purge, (done, failure) -> new ReplicaInput.RunTask(() -> onPurgeEnded(failure)));
+        context.pipeToSelf(purge, (_, failure) -> new ReplicaInput.RunTask(() -> onPurgeEnded(failure)));
         return false;
     }
 
@@ -412,14 +412,14 @@ public final class Snapshotter implements SnapshotControl {
                 .apply(inProgressIndex)
                 .thenAcceptBothAsync(
                         applied.version().content(folders),
-                        (done, content) -> writeTask.accept(content),
+                        (_, content) -> writeTask.accept(content),
                         blockingExecutor())
-                .whenComplete((done, failure) -> {
+                .whenComplete((_, failure) -> {
                     if (failure != null) {
                         draft.fail(failure.getCause() == null ? failure : failure.getCause());
                     }
                 });
-        context.pipeToSelf(draft.ready(), (done, failure) -> new SnapshotPrepared(failure));
+        context.pipeToSelf(draft.ready(), (_, failure) -> new SnapshotPrepared(failure));
     }
 
     /** Returns a task for another thread that writes the current state, with its schemas and those of the log. */

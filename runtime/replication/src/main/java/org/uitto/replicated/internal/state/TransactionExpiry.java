@@ -56,7 +56,7 @@ final class TransactionExpiry<Command> {
 
     private void check(QueuedCommand<Command> transaction) {
         String awaited =
-                ++transaction.waitCount > CHECKS_PER_TIMEOUT / 2 ? mailboxes.awaitedBy(transaction, any -> true) : null;
+                ++transaction.waitCount > CHECKS_PER_TIMEOUT / 2 ? mailboxes.awaitedBy(transaction, _ -> true) : null;
         if (awaited != null) {
             mailboxes.remove(transaction);
             reject.accept(

@@ -99,7 +99,7 @@ class StateIsolationTest {
     record Command<S>(Consumer<S> inHandler, List<Change<S>> events, Consumer<S> afterCommit) {}
 
     private static final class Scripted<S> extends ReplicatedBehavior<Command<S>, Change<S>, S> {
-        Consumer<S> inCallbacks = state -> {};
+        Consumer<S> inCallbacks = _ -> {};
         Optional<S> empty = Optional.empty();
 
         @Override
@@ -133,7 +133,7 @@ class StateIsolationTest {
         @Override
         protected SignalHandler<S> signalHandler() {
             return newSignalHandlerBuilder()
-                    .onSignal(ReplicaSignal.Applied.class, (state, signal) -> inCallbacks.accept(state))
+                    .onSignal(ReplicaSignal.Applied.class, (state, _) -> inCallbacks.accept(state))
                     .build();
         }
     }
@@ -198,7 +198,7 @@ class StateIsolationTest {
                 held(
                         "Bean.count",
                         () -> List.of(Optional.of(new Bean())),
-                        list -> list.get(0).orElseThrow().count++),
+                        list -> list.getFirst().orElseThrow().count++),
                 held(
                         "Bean.count",
                         () -> new HashMap<>(Map.of("a", new Bean())),
@@ -246,7 +246,7 @@ class StateIsolationTest {
         List<S> given = new ArrayList<>();
         subject.own.inCallbacks = kind.change.andThen(given::add);
 
-        Step step = subject.handle(state, any -> {}, List.of()).steps().get(0);
+        Step step = subject.handle(state, _ -> {}, List.of()).steps().getFirst();
         ((Step.Callback) step).action().run();
         subject.runner.timers(state);
         subject.runner.signal(state, new ReplicaSignal.Applied(1));
@@ -338,7 +338,7 @@ class StateIsolationTest {
                 new Holder<>(Collections.unmodifiableList(new ArrayList<>(List.of("a")))),
                 scala.Option.apply(
                         scala.collection.immutable.List$.MODULE$.empty().$colon$colon("a")))) {
-            assertSame(state, new Subject<>().apply(state, any -> {}));
+            assertSame(state, new Subject<>().apply(state, _ -> {}));
         }
     }
 
@@ -354,13 +354,13 @@ class StateIsolationTest {
         Fill<Bean> forBean = new Fill<>(new byte[1]);
 
         var immutable = new Subject<String>()
-                .handle("", any -> {}, List.of(forText))
+                .handle("", _ -> {}, List.of(forText))
                 .events()
-                .get(0);
+                .getFirst();
         var mutable = new Subject<Bean>()
-                .handle(new Bean(), any -> {}, List.of(forBean))
+                .handle(new Bean(), _ -> {}, List.of(forBean))
                 .events()
-                .get(0);
+                .getFirst();
 
         assertSame(forText, immutable.event().event());
         assertEquals(0, forText.bytes[0], "the event handler changes its own copy");
@@ -395,10 +395,10 @@ class StateIsolationTest {
         };
         Indexed state = subject.apply(new Indexed(new ArrayList<>(), new HashMap<>()), open);
 
-        subject.handle(state, any -> {}, List.of(open));
+        subject.handle(state, _ -> {}, List.of(open));
         String message = assertThrows(
                         IllegalStateException.class,
-                        () -> subject.handle(state, any -> {}, List.of(each -> each.all.get(0).count++)))
+                        () -> subject.handle(state, _ -> {}, List.of(each -> each.all.getFirst().count++)))
                 .toString();
 
         for (String part : List.of("Bean.count", "Indexed.all", "Indexed.byName", "refer to it by key")) {
@@ -410,13 +410,14 @@ class StateIsolationTest {
     void oneCommandMayNotStoreAnObjectTwiceAndChangeIt() {
         Change<Indexed> open = state -> {
             state.all.add(new Bean());
-            state.byName.put("n", state.all.get(0));
+            state.byName.put("n", state.all.getFirst());
         };
         Indexed empty = new Indexed(new ArrayList<>(), new HashMap<>());
 
         assertThrows(
                 IllegalStateException.class,
-                () -> new Subject<Indexed>().handle(empty, any -> {}, List.of(open, each -> each.all.get(0).count++)));
+                () -> new Subject<Indexed>()
+                        .handle(empty, _ -> {}, List.of(open, each -> each.all.getFirst().count++)));
     }
 
     @ParameterizedTest
@@ -477,10 +478,10 @@ class StateIsolationTest {
     void aLargeStateThatNoHandlerChangesIsRarelyCopied() {
         Subject<List<Integer>> subject = new Subject<>();
         List<Integer> state = large();
-        Change<List<Integer>> nothing = any -> {};
+        Change<List<Integer>> nothing = _ -> {};
 
         long copies = IntStream.range(0, 20_000)
-                .filter(i -> subject.apply(state, nothing) != state)
+                .filter(_ -> subject.apply(state, nothing) != state)
                 .count();
 
         assertEquals(1 + 5 + 1 + 3, copies, "to measure it, the first calls, the one after them, and the samples");
@@ -491,13 +492,13 @@ class StateIsolationTest {
     void aLargeStateIsCopiedForANewKindOfEventAndAlwaysAfterItWasChanged() {
         Subject<List<Integer>> subject = new Subject<>();
         List<Integer> state = large();
-        Change<List<Integer>> nothing = any -> {};
-        IntStream.range(0, 100).forEach(i -> subject.apply(state, nothing));
+        Change<List<Integer>> nothing = _ -> {};
+        IntStream.range(0, 100).forEach(_ -> subject.apply(state, nothing));
 
         assertEquals(5_001, subject.apply(state, list -> list.add(1)).size());
 
         assertEquals(large(), state);
-        IntStream.range(0, 20).forEach(i -> assertNotSame(state, subject.apply(state, nothing)));
+        IntStream.range(0, 20).forEach(_ -> assertNotSame(state, subject.apply(state, nothing)));
         assertEquals(1_000, subject.guard.maxCopyCount());
     }
 

@@ -106,7 +106,7 @@ final class RoundTripCheckTest {
 
         MaintainedIndex add(String item) {
             items.add(item);
-            byLength.computeIfAbsent(item.length(), length -> new ArrayList<>()).add(item);
+            byLength.computeIfAbsent(item.length(), _ -> new ArrayList<>()).add(item);
             return this;
         }
 

@@ -88,7 +88,7 @@ class ComparisonScheduleTest {
                 .flatMap(Optional::stream)
                 .toList();
 
-        assertEquals(Duration.ZERO, turns.get(0));
+        assertEquals(Duration.ZERO, turns.getFirst());
         assertEquals(turns.size(), turns.stream().distinct().count());
         assertTrue(turns.size() < 100, turns::toString);
     }

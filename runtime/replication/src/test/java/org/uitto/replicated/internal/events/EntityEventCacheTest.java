@@ -47,7 +47,7 @@ class EntityEventCacheTest {
         return new EntityEventCache(
                 directory,
                 codec,
-                (events, schemas, reader) -> {
+                (events, _, _) -> {
                     examinedCount++;
                     return Optional.of(events.readString()).filter(id -> !id.isEmpty());
                 },
@@ -67,7 +67,7 @@ class EntityEventCacheTest {
 
     private void assertComplete(String id, EventPage page) throws CodecException {
         List<Long> found = new ArrayList<>();
-        EventPageCodec.read(page, codec, (index, timeMillis, events, end, schemas) -> {
+        EventPageCodec.read(page, codec, (index, _, events, _, _) -> {
             assertEquals(entityAt(index), events.readString());
             found.add(index);
         });

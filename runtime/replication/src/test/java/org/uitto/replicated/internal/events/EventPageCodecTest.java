@@ -124,7 +124,7 @@ class EventPageCodecTest {
         EventPage page = EventPageCodec.page(1, batches, Map.of(), codec, MAX_BYTES);
 
         List<ClassShapes> found = new ArrayList<>();
-        EventPageCodec.read(page, codec, (index, timeMillis, input, end, shapes) -> found.add(shapes));
+        EventPageCodec.read(page, codec, (_, _, _, _, shapes) -> found.add(shapes));
         assertEquals(List.of(schemas, schemas, ClassShapes.NONE), found);
     }
 

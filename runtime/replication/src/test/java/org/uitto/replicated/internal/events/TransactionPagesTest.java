@@ -36,7 +36,7 @@ class TransactionPagesTest {
     private static final ActorTestKit KIT = ActorTestKit.create(ConfigFactory.load());
     private static final Object BLANK = Blank.INSTANCE;
 
-    private static final ErasedEventFilter.EntityReader ENTITIES = (events, schemas, codec) -> {
+    private static final ErasedEventFilter.EntityReader ENTITIES = (events, _, codec) -> {
         try {
             return InPart.unwrap(codec.read(events)) instanceof String text
                     ? Optional.of(text.substring(0, 1))
@@ -104,7 +104,7 @@ class TransactionPagesTest {
         for (EventPage stored : List.of(page, erased(page, "a"), erased(page, "c"))) {
             assertEquals(
                     stored.events(),
-                    PageOutline.fill(PageOutline.of(stored, index -> true), index -> new Input(entry))
+                    PageOutline.fill(PageOutline.of(stored, _ -> true), _ -> new Input(entry))
                             .events());
         }
     }

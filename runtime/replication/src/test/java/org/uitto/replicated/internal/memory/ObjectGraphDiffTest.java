@@ -107,6 +107,6 @@ class ObjectGraphDiffTest {
     }
 
     private static List<Order> manyOrders() {
-        return IntStream.range(0, MANY).mapToObj(i -> order("tea")).toList();
+        return IntStream.range(0, MANY).mapToObj(_ -> order("tea")).toList();
     }
 }

@@ -80,7 +80,7 @@ class CommandRouterTest {
             return refresh;
         });
         TestProbe<Object> proxy = KIT.createTestProbe();
-        router.open(List.of(proxy.getRef()), command -> 0);
+        router.open(List.of(proxy.getRef()), _ -> 0);
         router.reroute(List.of(proxy.getRef()));
         Runnable onMoved =
                 proxy.expectMessageClass(MovedCommands.Subscribe.class).onMoved();
@@ -111,7 +111,7 @@ class CommandRouterTest {
         router.fail(noLeader);
         router.ref().tell("two");
 
-        router.open(List.of(actor.getRef()), command -> 0);
+        router.open(List.of(actor.getRef()), _ -> 0);
         router.ref().tell("three");
 
         assertEquals(List.of("one", "two", "three"), actor.receiveSeveralMessages(3));

@@ -53,8 +53,8 @@ class ProxyLimitsTest {
         admitted();
         assertEquals(groups.subList(0, 20), notWaiting());
 
-        groups.get(0).commit(10, false);
-        groups.get(0).throttle.tryAcquire();
+        groups.getFirst().commit(10, false);
+        groups.getFirst().throttle.tryAcquire();
 
         assertEquals(groups.subList(1, 21), notWaiting());
         assertEquals(1, groups.get(20).grantCount);
@@ -73,7 +73,7 @@ class ProxyLimitsTest {
         saturate();
         groups.get(98).commit(1, false);
         IntStream.range(0, BatchThrottle.MAX_LONE_COMMANDS)
-                .forEach(i -> groups.get(99).commit(10, true));
+                .forEach(_ -> groups.get(99).commit(10, true));
 
         assertTrue(admitted().containsAll(groups.subList(98, 100)));
         assertTrue(groups.get(97).throttle.isWaiting());
@@ -120,7 +120,7 @@ class ProxyLimitsTest {
         long limitNanos = Duration.ofSeconds(5).toNanos();
 
         long[] times = LongStream.range(0, 2_000)
-                .map(i -> limits.reserveQuery(0, limitNanos))
+                .map(_ -> limits.reserveQuery(0, limitNanos))
                 .toArray();
 
         assertEquals(0, times[100]);

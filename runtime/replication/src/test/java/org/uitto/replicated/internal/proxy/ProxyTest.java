@@ -409,7 +409,7 @@ class ProxyTest {
 
     @Test
     void anAskThatASplitHasRefusedTimesOutWhileItWaitsForTheRouter() {
-        harness.proxy.tell(new MovedCommands.Subscribe(command -> true, () -> {}));
+        harness.proxy.tell(new MovedCommands.Subscribe(_ -> true, () -> {}));
         harness.announceLeader(1, "x");
         CompletableFuture<String> reply = harness.say("one");
         CommandBatch sent = harness.batchAt("x");

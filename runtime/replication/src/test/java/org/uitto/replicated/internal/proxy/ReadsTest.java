@@ -240,7 +240,7 @@ class ReadsTest {
                     replica.proxy
                             .expectMessageClass(ReadResults.class, ReplicaHarness.TIMEOUT)
                             .results()
-                            .get(0));
+                            .getFirst());
 
             assertEquals(Failure.REJECTED, failed.failure());
             assertTrue(failed.message().contains("would change the state"), failed.message());
@@ -269,7 +269,8 @@ class ReadsTest {
 
     private static Object replyOf(ReplicaHarness replica) {
         ReadResults answers = replica.proxy.expectMessageClass(ReadResults.class, ReplicaHarness.TIMEOUT);
-        return assertInstanceOf(RepliedLocally.class, answers.results().get(0)).reply();
+        return assertInstanceOf(RepliedLocally.class, answers.results().getFirst())
+                .reply();
     }
 
     @Test

@@ -127,7 +127,7 @@ class ReplicatedFlowTest {
         proxy.expectNoMessage(Duration.ofMillis(50)); // May miss an extra message, but never fails spuriously.
         first.forEach(add -> add.reply(add.command().number()));
         IntStream.range(2, 5)
-                .forEach(i -> receive(1).forEach(add -> add.reply(add.command().number())));
+                .forEach(_ -> receive(1).forEach(add -> add.reply(add.command().number())));
 
         assertEquals(List.of(1, 2, 3, 4, 5), result(replies));
     }
@@ -172,7 +172,7 @@ class ReplicatedFlowTest {
     void failsOnAReplyThatBypassesTheProxy() {
         CompletionStage<List<Integer>> replies = run(2, 2);
 
-        receive(2).get(0).command().replyTo().tell(1);
+        receive(2).getFirst().command().replyTo().tell(1);
 
         assertTrue(String.valueOf(failure(replies).getMessage()).contains("thenReply"));
     }
@@ -180,8 +180,8 @@ class ReplicatedFlowTest {
     @Test
     void failsIfTheCommandFactoryThrows() {
         IllegalStateException trouble = new IllegalStateException("no command");
-        CompletionStage<List<Integer>> replies = run(
-                1, ReplicatedFlow.<Integer, Add, Integer>ask(proxy.getRef().narrow(), 1, LONG, (element, replyTo) -> {
+        CompletionStage<List<Integer>> replies =
+                run(1, ReplicatedFlow.<Integer, Add, Integer>ask(proxy.getRef().narrow(), 1, LONG, (_, _) -> {
                     throw trouble;
                 }));
 

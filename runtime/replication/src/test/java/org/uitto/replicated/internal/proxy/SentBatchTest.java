@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class SentBatchTest {
     private static PendingCommand read(long number) {
-        PendingCommand read = new PendingCommand("read", ReplyHandler.of("read", (failed, reason) -> {}), 0);
+        PendingCommand read = new PendingCommand("read", ReplyHandler.of("read", (_, _) -> {}), 0);
         read.number(number);
         return read;
     }

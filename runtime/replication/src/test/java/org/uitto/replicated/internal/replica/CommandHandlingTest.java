@@ -48,7 +48,7 @@ class CommandHandlingTest {
             List<String> ran = new CopyOnWriteArrayList<>();
             harness.lead(1);
             harness.sendLocal(
-                    act((effect, state) -> effect.persist(List.of(new Said("one"), new Said("two")))
+                    act((effect, _) -> effect.persist(List.of(new Said("one"), new Said("two")))
                             .thenRun(after -> ran.add("first " + after.all()))
                             .thenRun(() -> ran.add("second"))
                             .thenReply(harness.asker.getRef(), Memory::all)
@@ -56,7 +56,7 @@ class CommandHandlingTest {
                     harness.say("three"));
             EntryBatch entries = harness.proposed();
             List<EntryKind> kinds = new ArrayList<>();
-            entries.payloads().forEach((kind, array, offset, length) -> kinds.add(kind));
+            entries.payloads().forEach((kind, _, _, _) -> kinds.add(kind));
             assertEquals(
                     List.of(EntryKind.NO_OP, EntryKind.EVENTS, EntryKind.EVENTS),
                     kinds,
@@ -78,10 +78,10 @@ class CommandHandlingTest {
             harness.lead(1);
 
             long number = harness.sendLocal(
-                    act((effect, state) -> effect.none()),
-                    act((effect, state) -> effect.unhandled()),
-                    act((effect, state) -> effect.noReply()),
-                    act((effect, state) -> effect.persist(List.of())));
+                    act((effect, _) -> effect.none()),
+                    act((effect, _) -> effect.unhandled()),
+                    act((effect, _) -> effect.noReply()),
+                    act((effect, _) -> effect.persist(List.of())));
             harness.assertNoMessages();
             confirm(harness);
 
@@ -101,7 +101,7 @@ class CommandHandlingTest {
         try (ReplicaHarness harness = new ReplicaHarness()) {
             List<String> ran = new CopyOnWriteArrayList<>();
             harness.lead(1);
-            harness.sendLocal(act((effect, state) -> effect.none().thenRun(() -> ran.add("ran"))));
+            harness.sendLocal(act((effect, _) -> effect.none().thenRun(() -> ran.add("ran"))));
             harness.awaitProcessed();
             assertEquals(List.of(), ran);
             harness.committed(harness.proposed());
@@ -115,7 +115,7 @@ class CommandHandlingTest {
     void aFailingStepDoesNotPreventTheNext() throws Exception {
         try (ReplicaHarness harness = new ReplicaHarness()) {
             harness.lead(1);
-            harness.sendLocal(act((effect, state) -> effect.persist(new Said("one"))
+            harness.sendLocal(act((effect, _) -> effect.persist(new Said("one"))
                     .thenRun(() -> {
                         throw new IllegalStateException("as asked");
                     })
@@ -124,7 +124,7 @@ class CommandHandlingTest {
             harness.committed(harness.proposed());
 
             assertEquals("one", harness.reply());
-            assertInstanceOf(Done.class, harness.results().get(0));
+            assertInstanceOf(Done.class, harness.results().getFirst());
         }
     }
 
@@ -132,7 +132,7 @@ class CommandHandlingTest {
     void stopsOnlyOnceEarlierEventsAreCommitted() throws Exception {
         try (ReplicaHarness harness = new ReplicaHarness()) {
             harness.lead(1);
-            harness.sendLocal(harness.say("one"), act((effect, state) -> effect.stop()));
+            harness.sendLocal(harness.say("one"), act((effect, _) -> effect.stop()));
             EntryBatch entries = harness.proposed();
             harness.sendLocal(harness.say("two"));
             harness.proposed();
@@ -149,11 +149,11 @@ class CommandHandlingTest {
                             "Applied[index=4] [one]",
                             "LeadershipLost[term=1] [one]"),
                     harness.signals);
-            assertInstanceOf(Done.class, harness.results().get(0), "the first word");
-            assertInstanceOf(Done.class, harness.results().get(0), "the stop");
+            assertInstanceOf(Done.class, harness.results().getFirst(), "the first word");
+            assertInstanceOf(Done.class, harness.results().getFirst(), "the stop");
             assertEquals(
                     Failure.LEADERSHIP_LOST,
-                    assertInstanceOf(Failed.class, harness.results().get(0)).failure(),
+                    assertInstanceOf(Failed.class, harness.results().getFirst()).failure(),
                     "the second word");
         }
     }
@@ -165,10 +165,10 @@ class CommandHandlingTest {
             harness.lead(1);
 
             long number = harness.sendLocal(
-                    act((effect, state) -> {
+                    act((_, _) -> {
                         throw new IllegalArgumentException("as asked");
                     }),
-                    act((effect, state) -> effect.persist(List.of(new Said("half"), new Said("unspeakable")))),
+                    act((effect, _) -> effect.persist(List.of(new Said("half"), new Said("unspeakable")))),
                     harness.say("whole"));
             EntryBatch proposed = harness.proposed();
             confirm(harness);
@@ -196,10 +196,10 @@ class CommandHandlingTest {
         try (ReplicaHarness harness = new ReplicaHarness()) {
             harness.lead(1);
             harness.sendLocal(
-                    act((effect, state) -> {
+                    act((_, _) -> {
                         throw new StackOverflowError();
                     }),
-                    act((effect, state) -> {
+                    act((_, _) -> {
                         throw new NoClassDefFoundError("gone/Helper");
                     }),
                     harness.say("next"));
@@ -227,7 +227,7 @@ class CommandHandlingTest {
 
             List<CommandResult> refused = harness.results();
             assertEquals(2, refused.size());
-            Failed failed = assertInstanceOf(Failed.class, refused.get(0));
+            Failed failed = assertInstanceOf(Failed.class, refused.getFirst());
             assertEquals(number + 2, failed.number());
             assertEquals(Failure.OVERLOADED, failed.failure());
             assertTrue(failed.message().contains("uitto.replica.max-uncommitted-commands"), failed.message());
@@ -252,7 +252,7 @@ class CommandHandlingTest {
 
             assertEquals(
                     Failure.OVERLOADED,
-                    assertInstanceOf(Failed.class, harness.results().get(0)).failure());
+                    assertInstanceOf(Failed.class, harness.results().getFirst()).failure());
 
             harness.committed(harness.proposed());
             harness.reply();
@@ -272,7 +272,7 @@ class CommandHandlingTest {
             EntryBatch proposed = harness.proposed();
             confirm(harness);
 
-            Failed failed = assertInstanceOf(Failed.class, harness.results().get(0));
+            Failed failed = assertInstanceOf(Failed.class, harness.results().getFirst());
             assertEquals(Failure.REJECTED, failed.failure());
             assertTrue(failed.message().contains("200 are allowed (uitto.replica.max-event-bytes)"), failed.message());
             harness.committed(proposed);
@@ -287,7 +287,7 @@ class CommandHandlingTest {
             long number = harness.sent(new ReplicaInput.LocalCommands(List.of("no command")));
             confirm(harness);
 
-            Failed failed = assertInstanceOf(Failed.class, harness.results().get(0));
+            Failed failed = assertInstanceOf(Failed.class, harness.results().getFirst());
 
             assertEquals(number, failed.number());
             assertEquals(Failure.REJECTED, failed.failure());
@@ -328,7 +328,7 @@ class CommandHandlingTest {
             harness.sendRemote(harness.recall());
             confirm(harness);
 
-            Failed failed = assertInstanceOf(Failed.class, harness.results().get(0));
+            Failed failed = assertInstanceOf(Failed.class, harness.results().getFirst());
             assertEquals(Failure.REJECTED, failed.failure());
             assertTrue(failed.message().contains("uitto.replica.max-answer-bytes"), failed.message());
         }
@@ -364,9 +364,9 @@ class CommandHandlingTest {
             assertEquals(1, refused.size(), refused.toString());
             assertEquals(
                     Failure.REJECTED,
-                    assertInstanceOf(Failed.class, refused.get(0)).failure());
+                    assertInstanceOf(Failed.class, refused.getFirst()).failure());
             harness.committed(proposed);
-            assertInstanceOf(Replied.class, harness.results().get(0));
+            assertInstanceOf(Replied.class, harness.results().getFirst());
         }
     }
 
@@ -376,12 +376,12 @@ class CommandHandlingTest {
             TestProbe<String> other = harness.kit.createTestProbe();
             harness.lead(1);
             harness.sendLocal(
-                    act((effect, state) -> effect.persist(new Said("one")).thenReply(other.getRef(), Memory::all)));
+                    act((effect, _) -> effect.persist(new Said("one")).thenReply(other.getRef(), Memory::all)));
 
             harness.committed(harness.proposed());
 
             assertEquals("one", other.receiveMessage(TIMEOUT));
-            assertInstanceOf(Done.class, harness.results().get(0));
+            assertInstanceOf(Done.class, harness.results().getFirst());
         }
     }
 }

@@ -39,7 +39,7 @@ class CommandOrderTest {
     });
 
     private final Words.Command sideEffect =
-            new Words.Act((effect, state) -> effect.none().thenRun(() -> calls.incrementAndGet()));
+            new Words.Act((effect, _) -> effect.none().thenRun(() -> calls.incrementAndGet()));
 
     CommandOrderTest() throws Exception {
         harness.lead(1);
@@ -75,7 +75,7 @@ class CommandOrderTest {
         harness.sendNumbered(1, true, withdraw, harness.say("deposit"));
         harness.committed(harness.proposed());
         confirm();
-        assertEquals(new Done(1, 2), results(2).get(0), "the result is for the latest attempt");
+        assertEquals(new Done(1, 2), results(2).getFirst(), "the result is for the latest attempt");
 
         harness.sendNumbered(1, true, withdraw);
 
@@ -86,7 +86,7 @@ class CommandOrderTest {
     @Test
     void theNextLeaderRepeatsTheResultsThatPrecedeAWrite() throws Exception {
         Words.Command[] commands = {
-            withdraw, harness.recall(), new Words.Act((effect, state) -> effect.unhandled()), harness.say("deposit")
+            withdraw, harness.recall(), new Words.Act((effect, _) -> effect.unhandled()), harness.say("deposit")
         };
         harness.sendLocal(commands);
         EntryBatch entries = harness.proposed();
@@ -111,7 +111,7 @@ class CommandOrderTest {
 
         harness.lead(3).sendNumbered(1, true, withdraw);
 
-        assertInstanceOf(ReplyLost.class, harness.results().get(0));
+        assertInstanceOf(ReplyLost.class, harness.results().getFirst());
         assertEquals(0, calls.get());
     }
 
@@ -152,7 +152,7 @@ class CommandOrderTest {
 
     @Test
     void aWriteWaitsUntilAReplyThatIsTooLargeForTheLogIsAcknowledged() {
-        Words.Command grow = new Words.Act((effect, state) -> effect.persist(new Words.Said("x".repeat(600))));
+        Words.Command grow = new Words.Act((effect, _) -> effect.persist(new Words.Said("x".repeat(600))));
         harness.sendLocal(grow, grow);
         harness.committed(harness.proposed());
 
@@ -213,7 +213,7 @@ class CommandOrderTest {
 
         harness.sendNumbered(1, true, withdraw, withdraw);
 
-        assertInstanceOf(ReplyLost.class, harness.results().get(0));
+        assertInstanceOf(ReplyLost.class, harness.results().getFirst());
         assertEquals(1, calls.get(), "the next command waits for the acknowledgement");
     }
 }

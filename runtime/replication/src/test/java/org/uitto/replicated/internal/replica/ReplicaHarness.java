@@ -107,7 +107,7 @@ public final class ReplicaHarness implements AutoCloseable {
                 new ConsistencyCheckSetup(
                         new GroupId("none"),
                         "",
-                        (to, message) -> {},
+                        (_, _) -> {},
                         new ComparisonBudget(Duration.ZERO, Duration.ZERO, () -> 0),
                         new CheckBudget(() -> 0)));
     }
@@ -137,7 +137,7 @@ public final class ReplicaHarness implements AutoCloseable {
                 new AgreedProtocolVersion(() -> {}),
                 () -> false,
                 () -> false,
-                group -> kit.system().ignoreRef(),
+                _ -> kit.system().ignoreRef(),
                 new SnapshotFolders(SnapshotDisk.none(), new NodeId("a"), new GroupId("g"), () -> 0));
         this.replica = kit.spawn(Replica.create(parts, new Words(signals), () -> {}));
         this.notices = given.get(60, TimeUnit.SECONDS);

@@ -64,7 +64,7 @@ class ReplicaSnapshotTest {
 
     /** Caches the bytes, because a draft can be read only once. */
     private ByteString bytesOf(SnapshotTaken taken) {
-        return drafted.computeIfAbsent(taken, any -> Drafts.bytesOf(taken.draft()));
+        return drafted.computeIfAbsent(taken, _ -> Drafts.bytesOf(taken.draft()));
     }
 
     private List<String> wordsOf(SnapshotTaken taken) throws Exception {
@@ -89,7 +89,7 @@ class ReplicaSnapshotTest {
             EntryBatch[] entries = new EntryBatch[10];
             for (int i = 0; i < entries.length; i++) {
                 said.add("w" + said.size());
-                entries[i] = harness.entryOf(1, said.get(said.size() - 1));
+                entries[i] = harness.entryOf(1, said.getLast());
                 harness.committed(entries[i]);
             }
             SnapshotTaken snapshot = taken();

@@ -242,7 +242,7 @@ class ReplicaTest {
         harness.raft.expectNoMessage();
         harness.committed(entry);
 
-        assertEquals(number, harness.results().get(0).number());
+        assertEquals(number, harness.results().getFirst().number());
         harness.assertNoMessages();
     }
 
@@ -262,7 +262,7 @@ class ReplicaTest {
         harness.raft.expectNoMessage();
         harness.committed(entry);
 
-        Replied replied = assertInstanceOf(Replied.class, harness.results().get(0));
+        Replied replied = assertInstanceOf(Replied.class, harness.results().getFirst());
         assertEquals(number, replied.number());
         assertEquals(CommandResult.ANY_ATTEMPT, replied.attempt());
     }
@@ -279,7 +279,7 @@ class ReplicaTest {
         harness.resend(number, harness.say("one"));
         harness.committed(harness.proposed());
 
-        assertInstanceOf(Replied.class, harness.results().get(0));
+        assertInstanceOf(Replied.class, harness.results().getFirst());
     }
 
     @Test
@@ -302,7 +302,7 @@ class ReplicaTest {
 
         harness.sendRemote(harness.say("one"));
 
-        assertEquals(Failure.NOT_LEADER, failureOf(harness.results().get(0)));
+        assertEquals(Failure.NOT_LEADER, failureOf(harness.results().getFirst()));
         assertEquals(
                 new LeaderInfo(2, Optional.of("a:1"), ReplicaHarness.MEMBERS), harness.proxy.receiveMessage(TIMEOUT));
     }
@@ -410,7 +410,7 @@ class ReplicaTest {
         StateMachineFailed failed = harness.raft.expectMessageClass(StateMachineFailed.class, TIMEOUT);
         assertTrue(failed.reason().contains("9/4..4"), failed.reason());
         assertTrue(failed.reason().contains("that word can't be said"), failed.reason());
-        CommandResult answer = harness.results().get(0);
+        CommandResult answer = harness.results().getFirst();
         assertEquals(number, answer.number());
         assertEquals(Failure.LEADERSHIP_LOST, failureOf(answer));
     }
@@ -424,7 +424,7 @@ class ReplicaTest {
         harness.notices.tell(new LeadershipGained(1, List.of()));
         harness.sendLocal(harness.say("one"));
 
-        assertEquals(Failure.NOT_LEADER, failureOf(harness.results().get(0)));
+        assertEquals(Failure.NOT_LEADER, failureOf(harness.results().getFirst()));
     }
 
     @Test
@@ -435,7 +435,7 @@ class ReplicaTest {
 
         harness.notices.tell(new ParticipationEnded("the disk is gone"));
 
-        assertEquals(Failure.LEADERSHIP_LOST, failureOf(harness.results().get(0)));
+        assertEquals(Failure.LEADERSHIP_LOST, failureOf(harness.results().getFirst()));
         assertEquals(Optional.empty(), harness.awaitProcessed().contact());
     }
 

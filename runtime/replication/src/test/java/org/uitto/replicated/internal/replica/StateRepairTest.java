@@ -119,7 +119,7 @@ class StateRepairTest {
         return harness.proxy
                 .expectMessageClass(ReadResults.class, TIMEOUT)
                 .results()
-                .get(0);
+                .getFirst();
     }
 
     @Test
@@ -138,7 +138,7 @@ class StateRepairTest {
 
         assertEquals("right", assertInstanceOf(RepliedLocally.class, read()).reply());
         assertEquals(Optional.empty(), trouble());
-        assertEquals("Applied[index=2] [right]", harness.signals.get(harness.signals.size() - 1));
+        assertEquals("Applied[index=2] [right]", harness.signals.getLast());
     }
 
     @Test

@@ -43,23 +43,22 @@ class WaitingReadsTest {
         var machine = (StateMachine<Object, Object, Object>) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {StateMachine.class},
-                (self, method, arguments) -> method.getName().equals("parts") ? parts : null);
-        var applied =
-                new CommittedState<>(machine, EntityAddressing.NONE, new ValueCodec(kit.system()), omission -> {});
+                (_, method, _) -> method.getName().equals("parts") ? parts : null);
+        var applied = new CommittedState<>(machine, EntityAddressing.NONE, new ValueCodec(kit.system()), _ -> {});
         TestProbe<ProxyInput> proxy = kit.createTestProbe();
         var settings = new ReplicaSettings(10, 1 << 20, 1_000, 1_000, 1 << 20, Duration.ofHours(1), 10);
         var limits = new EventAndReplySizeLimits(settings, LargeMessages.get(kit.system()));
 
         new WaitingReads<>(
                         applied,
-                        (any, command) -> fail(),
+                        (_, _) -> fail(),
                         applied.codec(),
                         settings,
                         limits,
                         () -> 0,
                         () -> {},
                         Runnable::run,
-                        command -> Optional.empty(),
+                        _ -> Optional.empty(),
                         () -> false)
                 .postpone(new ReadBatch(
                         proxy.ref(),
@@ -70,14 +69,14 @@ class WaitingReadsTest {
                         false,
                         true));
 
-        return ((Failed) proxy.expectMessageClass(ReadResults.class).results().get(0)).code();
+        return ((Failed) proxy.expectMessageClass(ReadResults.class).results().getFirst()).code();
     }
 
     /** The read of a shared type may be for an entity, so it must not fail as a missing view. */
     @Test
     void aSharedLogPostponesAReadBecauseItsTypeIsStarting() {
-        Object parts = Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {Parts.class}, (self, method, arguments) -> fail());
+        Object parts =
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Parts.class}, (_, _, _) -> fail());
 
         assertEquals(ErrorCode.PART_STARTING, postponedWith(parts));
         assertEquals(ErrorCode.VIEW_BUILDING, postponedWith(null));

@@ -78,7 +78,7 @@ public final class Words extends ReplicatedBehavior<Words.Command, Words.Said, W
                 .forAnyState()
                 .onCommand(
                         Say.class,
-                        (state, say) -> Effect().persist(new Said(say.word())).thenReply(say.replyTo(), Memory::all))
+                        (_, say) -> Effect().persist(new Said(say.word())).thenReply(say.replyTo(), Memory::all))
                 .onCommand(Recall.class, (state, recall) -> Effect().reply(recall.replyTo(), state.all()))
                 .onCommand(Act.class, (state, act) -> act.how().apply(Effect(), state))
                 .build();

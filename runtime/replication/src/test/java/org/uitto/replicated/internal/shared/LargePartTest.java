@@ -118,10 +118,10 @@ class LargePartTest {
         SharedState state = SharedStateCodec.read(snapshot, 0, codec);
 
         StoredPart part = Objects.requireNonNull(
-                ((SuspendedPart) state.contentOf(state.catalog.rows().get(0))).stored);
+                ((SuspendedPart) state.contentOf(state.catalog.rows().getFirst())).stored);
         assertEquals(2L * CHUNK_BYTES, part.state.lengthBytes());
         assertEquals(2L * CHUNK_BYTES, part.stateBytes(() -> {}).transferTo(OutputStream.nullOutputStream()));
-        UnreadEvent event = part.eventReader(10, 1_000).get().get(0);
+        UnreadEvent event = part.eventReader(10, 1_000).get().getFirst();
         assertEquals(77, event.index());
         assertArrayEquals(EVENT, event.bytes());
         AtomicLong written = new AtomicLong();

@@ -31,13 +31,13 @@ class SharedStoreTest {
 
     SharedStoreTest() {
         var folders = new SnapshotFolders(SnapshotDisk.none(), new NodeId("a"), new GroupId("shared-main"), () -> 0);
-        PartHost host = stub(PartHost.class, (method, arguments) -> method.equals("folders") ? folders : Map.of());
+        PartHost host = stub(PartHost.class, (method, _) -> method.equals("folders") ? folders : Map.of());
         StateMachineContext context = SharedStubs.context(KIT.system());
         runners = new PartRunners(
-                new SharedLog(new SharedAddressing(part -> EntityAddressing.NONE), parts -> {}),
+                new SharedLog(new SharedAddressing(_ -> EntityAddressing.NONE), _ -> {}),
                 context,
                 host,
-                stub(PartRunners.Listener.class, (method, arguments) -> null));
+                stub(PartRunners.Listener.class, (_, _) -> null));
         store = new SharedStore(runners, host, Objects.requireNonNull(context.storage()));
     }
 

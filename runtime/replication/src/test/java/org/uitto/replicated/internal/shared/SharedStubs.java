@@ -19,12 +19,12 @@ final class SharedStubs {
         var storage = new StateStore.Setup(
                 "shared-main",
                 Stores.get(system),
-                task -> {},
-                failure -> {},
+                _ -> {},
+                _ -> {},
                 () -> {},
                 () -> {},
                 () -> true,
-                type -> {},
+                _ -> {},
                 Optional::empty);
         return new StateMachineContext(
                 system,
@@ -45,6 +45,6 @@ final class SharedStubs {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(),
                 new Class<?>[] {type},
-                (self, method, arguments) -> calls.apply(method.getName(), arguments)));
+                (_, method, arguments) -> calls.apply(method.getName(), arguments)));
     }
 }

@@ -44,9 +44,9 @@ class TransactionDecisionTest {
     private final SharedState state;
 
     TransactionDecisionTest() {
-        SharedLog log = new SharedLog(new SharedAddressing(part -> EntityAddressing.NONE), parts -> {});
+        SharedLog log = new SharedLog(new SharedAddressing(_ -> EntityAddressing.NONE), _ -> {});
         StateMachineContext context = SharedStubs.context(KIT.system());
-        machine = new SharedStateMachine(log, context, stub(PartHost.class, (method, arguments) -> switch (method) {
+        machine = new SharedStateMachine(log, context, stub(PartHost.class, (method, _) -> switch (method) {
             case "create" -> stub(StateMachine.class, this::onPart);
             case "appliedIndex" -> 1L;
             default -> null;
@@ -57,7 +57,7 @@ class TransactionDecisionTest {
                     part,
                     new SharedLog.PartType(
                             () -> new StateMachineDefinition<>(
-                                    any -> machine, EntityAddressing.NONE, String.class, false, null),
+                                    _ -> machine, EntityAddressing.NONE, String.class, false, null),
                             false));
             added = machine.apply(added, List.of(new LogCommand.PartAdded(part, 1)));
         }

@@ -55,13 +55,14 @@ class TransactionMailboxesTest {
                     true,
                     Handling.NONE);
             mailboxes.enqueue(
-                    new QueuedCommand<>(null, origin, command, entities.get(0), entities.size() > 1 ? entities : null),
+                    new QueuedCommand<>(
+                            null, origin, command, entities.getFirst(), entities.size() > 1 ? entities : null),
                     false);
         }
     }
 
     private List<String> handled() {
-        return Stream.generate(() -> mailboxes.poll(any -> true))
+        return Stream.generate(() -> mailboxes.poll(_ -> true))
                 .takeWhile(Objects::nonNull)
                 .map(queued -> queued.command)
                 .toList();
@@ -82,7 +83,7 @@ class TransactionMailboxesTest {
     void aTransactionThatWaitsTooLongLeavesAllMailboxes() throws InterruptedException {
         List<String> rejections = new ArrayList<>();
         TransactionExpiry<String> expiry =
-                new TransactionExpiry<>(kit.system(), mailboxes, (queued, reason) -> rejections.add(reason.message()));
+                new TransactionExpiry<>(kit.system(), mailboxes, (_, reason) -> rejections.add(reason.message()));
         mailboxes.hold("a");
         add("ba", "b", "a");
 
@@ -91,7 +92,7 @@ class TransactionMailboxesTest {
             ((ReplicaInput.RunTask) tasks.take()).task().run();
         }
 
-        assertTrue(rejections.get(0).contains("has waited for a "), rejections.toString());
+        assertTrue(rejections.getFirst().contains("has waited for a "), rejections.toString());
         assertEquals(List.of("b"), handled());
     }
 }

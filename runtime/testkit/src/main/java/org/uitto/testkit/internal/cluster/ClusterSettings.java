@@ -59,7 +59,7 @@ public final class ClusterSettings {
     private boolean comparesStates;
     private double diskStoreChance;
     private boolean keepsEvents;
-    private Function<NodeId, RepairSettings> repair = node -> RepairSettings.NO_MONITORING;
+    private Function<NodeId, RepairSettings> repair = _ -> RepairSettings.NO_MONITORING;
 
     /** @param snapshotAfterBytes the bytes applied between snapshots; {@code Long.MAX_VALUE} for only those that are requested */
     public ClusterSettings(RaftSettings raft, long snapshotAfterBytes) {
@@ -151,7 +151,7 @@ public final class ClusterSettings {
     }
 
     UittoSettings of(NodeId id, boolean hostsReplicas) {
-        Optional<NodeId> node = Optional.of(id).filter(any -> hostsReplicas);
+        Optional<NodeId> node = Optional.of(id).filter(_ -> hostsReplicas);
         return new UittoSettings(
                 node,
                 node.map(SimulatedCluster::contactOf),

@@ -117,7 +117,7 @@ public final class DataLossLimiter {
         if (announced == null || announced.process() != world.node(node).incarnationNumber()) {
             return; // It has stored an incarnation that no other node has seen yet.
         }
-        List<SavedCopy> copies = savedCopies.computeIfAbsent(node, first -> new ArrayList<>());
+        List<SavedCopy> copies = savedCopies.computeIfAbsent(node, _ -> new ArrayList<>());
         if (copies.size() == MAX_COPIES) {
             copies.remove(random.below(MAX_COPIES));
         }

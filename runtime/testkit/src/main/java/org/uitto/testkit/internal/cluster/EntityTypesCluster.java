@@ -146,7 +146,7 @@ public class EntityTypesCluster extends SimulatedCluster {
 
     /** Runs the simulation to find out what the cluster still has to do; empty if nothing. */
     public Optional<String> pendingWork() {
-        return new PendingWork(this, client().operations()).find(this::groups, group -> nodes());
+        return new PendingWork(this, client().operations()).find(this::groups, _ -> nodes());
     }
 
     private List<String> groups() {

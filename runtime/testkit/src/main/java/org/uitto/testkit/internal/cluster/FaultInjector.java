@@ -74,8 +74,7 @@ public final class FaultInjector {
         this.clocksAreTrusted = !cluster.settings().raft().lease().isZero();
         this.losses = new DataLossLimiter(cluster);
         this.pendingCrashes = new PendingCrashes(world);
-        this.crashPolicies =
-                node -> (point, isYoungLeader, crashPointNumber) -> pendingCrashes.due(node, point, crashPointNumber);
+        this.crashPolicies = node -> (point, _, crashPointNumber) -> pendingCrashes.due(node, point, crashPointNumber);
     }
 
     /** Makes nodes that start from now on crash according to {@code policies}, instead of the plan. */

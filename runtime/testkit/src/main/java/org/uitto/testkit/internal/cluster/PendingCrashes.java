@@ -19,7 +19,7 @@ final class PendingCrashes {
     }
 
     void add(NodeId node, PlannedFault fault) {
-        waiting.computeIfAbsent(node, first -> new ArrayList<>()).add(fault);
+        waiting.computeIfAbsent(node, _ -> new ArrayList<>()).add(fault);
     }
 
     /**
@@ -31,7 +31,7 @@ final class PendingCrashes {
         Optional<PlannedFault> due = crashes.stream()
                 .filter(fault -> matches(point, fault.kind()) && isDue(fault, crashPointNumber))
                 .findFirst()
-                .filter(fault -> world.node(node).isUp());
+                .filter(_ -> world.node(node).isUp());
         due.ifPresent(crashes::remove);
         return due;
     }

@@ -95,7 +95,7 @@ public final class RebalanceDriver {
     }
 
     private void failRunOnError(CompletionStage<?> stage) {
-        stage.whenComplete((done, failure) -> {
+        stage.whenComplete((_, failure) -> {
             if (failure != null) {
                 world.fail(failure);
             }

@@ -105,7 +105,7 @@ public final class ReplicaMonitor {
     /** Returns the latest status of {@code node}; empty if it is down or paused. */
     Optional<ReplicaStatus> latestOf(NodeId node) {
         boolean isRunning = world.node(node).isUp() && !world.node(node).isPaused();
-        return Optional.ofNullable(latest.get(node)).filter(status -> isRunning);
+        return Optional.ofNullable(latest.get(node)).filter(_ -> isRunning);
     }
 
     /** Discards the known statuses, and polls once. */

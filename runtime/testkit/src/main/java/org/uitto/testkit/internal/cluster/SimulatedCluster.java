@@ -47,7 +47,7 @@ public class SimulatedCluster {
     private final Map<GroupId, RaftInvariants> checkedGroups = new TreeMap<>();
     private final Map<NodeId, NodeId> misdirected = new HashMap<>();
     private final Map<NodeId, Duration> clockOffsets = new HashMap<>();
-    private BiPredicate<NodeId, Object> isDropped = (from, message) -> false;
+    private BiPredicate<NodeId, Object> isDropped = (_, _) -> false;
     private int incarnationCount;
 
     /** Creates a cluster in which {@code nodes}, which are down, may host replicas. Any other machine is a client. */
@@ -192,7 +192,7 @@ public class SimulatedCluster {
             Optional<RaftInvariants> invariants,
             List<RoleObserver> observers) {
         ObservedReplica replica = new ObservedReplica(process, invariants.map(checker -> checker.watch(process.id())));
-        replicas.computeIfAbsent(group, first -> new TreeMap<>()).put(process.id(), replica);
+        replicas.computeIfAbsent(group, _ -> new TreeMap<>()).put(process.id(), replica);
         RoleObserver files = new SnapshotFileInvariants(world, process.id(), group, process::isAlive);
         return replica.instrumentation(
                 Stream.concat(Stream.of(files), observers.stream()).toList());
@@ -231,7 +231,7 @@ public class SimulatedCluster {
         if (from.equals(OPERATOR) || to.equals(OPERATOR)) {
             world.after(OPERATOR_DELAY, () -> processOf(to).ifPresent(onArrival));
         } else {
-            world.network().send(from, to, message, arrived -> processOf(to).ifPresent(onArrival));
+            world.network().send(from, to, message, _ -> processOf(to).ifPresent(onArrival));
         }
     }
 

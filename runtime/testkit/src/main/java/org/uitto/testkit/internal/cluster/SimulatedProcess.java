@@ -132,7 +132,7 @@ public final class SimulatedProcess implements NodeEnvironment, ActorWatcher {
     /** Returns the actor at {@code path}, which is relative to {@code /system} of a real node. */
     Optional<org.apache.pekko.actor.ActorRef> find(List<String> path) {
         Optional<org.apache.pekko.actor.ActorRef> actor =
-                cellOf(Adapter.toClassic(root)).findChild(qualified(path.get(0)));
+                cellOf(Adapter.toClassic(root)).findChild(qualified(path.getFirst()));
         for (String name : path.subList(1, path.size())) {
             actor = actor.flatMap(parent -> cellOf(parent).findChild(name));
         }
@@ -277,7 +277,7 @@ public final class SimulatedProcess implements NodeEnvironment, ActorWatcher {
     public SnapshotFolders snapshotFolders(GroupId group) {
         return folders.computeIfAbsent(
                 group,
-                added -> new SnapshotFolders(
+                _ -> new SnapshotFolders(
                         new SnapshotDisk(storeProvider::files, storeProvider.writeExecutor()),
                         settings().node().orElseThrow(),
                         group,

@@ -56,7 +56,7 @@ final class SimulatedRemoting implements Remoting {
     }
 
     private RemoteRef at(String path) {
-        return byPath.computeIfAbsent(path, missing -> {
+        return byPath.computeIfAbsent(path, _ -> {
             // The parts of pekko://SYSTEM@HOST:PORT/system/NAME/...
             String host = path.substring(path.indexOf('@') + 1, path.lastIndexOf(':'));
             List<String> names = Stream.of(path.split("/", -1)).skip(4).toList();
@@ -126,7 +126,7 @@ final class SimulatedRemoting implements Remoting {
                                     ref.path(),
                                     receiver,
                                     from.id(),
-                                    current -> from.isAlive() ? Optional.of(ref) : Optional.empty()));
+                                    _ -> from.isAlive() ? Optional.of(ref) : Optional.empty()));
         }
 
         private void deliver(SimulatedProcess receiver, Object message) {

@@ -128,7 +128,7 @@ public final class CommandInvariants {
         LocalActorRef parent = (LocalActorRef) ((ExtendedActorSystem) Adapter.toClassic(system)).systemGuardian();
         return parent.underlying()
                 .addFunctionRef(
-                        (from, message) -> {
+                        (_, message) -> {
                             receiver.accept(message);
                             return BoxedUnit.UNIT;
                         },
@@ -306,7 +306,7 @@ public final class CommandInvariants {
             message = command;
             hasReplyTo = ReplyTargets.of(command).equals(Optional.of(replyTo));
             channel = byChannel.computeIfAbsent(
-                    sender.id() + " " + incarnation + " " + entityOf(command), first -> new ArrayList<>());
+                    sender.id() + " " + incarnation + " " + entityOf(command), _ -> new ArrayList<>());
             channel.add(this);
             open.add(this);
             byReplyTo.put(replyTo, this);

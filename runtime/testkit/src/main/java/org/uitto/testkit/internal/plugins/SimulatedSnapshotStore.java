@@ -83,6 +83,6 @@ final class SimulatedSnapshotStore extends SnapshotStore {
 
     private static NavigableMap<Long, SelectedSnapshot> stored(SimulatedDisk disk, String persistenceId) {
         Map<String, NavigableMap<Long, SelectedSnapshot>> all = disk.snapshots();
-        return all.computeIfAbsent(persistenceId, missing -> new TreeMap<>());
+        return all.computeIfAbsent(persistenceId, _ -> new TreeMap<>());
     }
 }

@@ -123,7 +123,7 @@ record FieldClasses(Class<?> owner, Predicate<Class<?>> hasSchema) {
     private Optional<Class<?>> load(String name) {
         try {
             return Optional.of(Class.forName(name, false, owner.getClassLoader()));
-        } catch (ClassNotFoundException e) {
+        } catch (ClassNotFoundException _) {
             return Optional.empty();
         }
     }

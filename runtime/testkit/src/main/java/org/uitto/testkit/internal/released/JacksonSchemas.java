@@ -48,7 +48,7 @@ record JacksonSchemas(ExtendedActorSystem system) {
     private Optional<JacksonMapper> mapperOf(Class<?> type) {
         try {
             return JacksonMapper.of(SerializationExtension.get(system).serializerFor(type));
-        } catch (NotSerializableException e) {
+        } catch (NotSerializableException _) {
             return Optional.empty();
         }
     }
@@ -126,7 +126,7 @@ record JacksonSchemas(ExtendedActorSystem system) {
     private Optional<Class<?>> load(String name) {
         try {
             return Optional.of(Class.forName(name, false, system.dynamicAccess().classLoader()));
-        } catch (ClassNotFoundException e) {
+        } catch (ClassNotFoundException _) {
             return Optional.empty();
         }
     }

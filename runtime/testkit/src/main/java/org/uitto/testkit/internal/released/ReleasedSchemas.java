@@ -233,7 +233,7 @@ public final class ReleasedSchemas {
                 .filter(line -> codec.incompatibilities(List.of(line.schema)).stream()
                         .anyMatch(alone -> alone.text().equals(found.text())))
                 .toList();
-        String name = versions.get(0).name;
+        String name = versions.getFirst().name;
         return (causes.isEmpty() ? versions : causes)
                         .stream().map(line -> "" + line.number).collect(Collectors.joining(", ", "Line ", ": "))
                 + (codec.knows(found.classId())

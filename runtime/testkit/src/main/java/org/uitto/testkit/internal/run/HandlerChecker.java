@@ -213,7 +213,7 @@ final class HandlerChecker<Command, Event, State>
                 .filter(each -> !repliedBefore.contains(each))
                 .findFirst()
                 .ifPresent(
-                        each -> report.accept(
+                        _ -> report.accept(
                                 new DetectedBug(
                                         Kind.SIDE_EFFECT_BEFORE_COMMIT,
                                         "The command handler of " + name + " replies too early: the reply to " + command

@@ -68,9 +68,7 @@ public final class ReplicatedRegisters
             SequentialModel.Step<String, String> step = model.apply(before, command.input());
             return step.state().equals(before)
                     ? Effect().reply(command.replyTo(), step.result())
-                    : Effect()
-                            .persist(new Stored(key, step.state()))
-                            .thenReply(command.replyTo(), after -> step.result());
+                    : Effect().persist(new Stored(key, step.state())).thenReply(command.replyTo(), _ -> step.result());
         };
     }
 

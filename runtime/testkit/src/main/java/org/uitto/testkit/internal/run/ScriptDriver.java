@@ -53,7 +53,7 @@ final class ScriptDriver<Command> extends ScriptedRun<Command> {
             clients.start(client, () -> {});
             world.runUntil(() -> clients.isStarted(client), TIMEOUT);
         }
-        return asked(clients.send(client, false, replyTo -> command.apply(replyTo.narrow()), outcome -> {})
+        return asked(clients.send(client, false, replyTo -> command.apply(replyTo.narrow()), _ -> {})
                 .thenApply(result -> result.reply().orElseThrow()));
     }
 

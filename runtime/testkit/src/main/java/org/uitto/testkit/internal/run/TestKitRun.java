@@ -129,7 +129,7 @@ final class TestKitRun<Command, Event, State> {
         this.faults = new FaultInjector(cluster, this::start, story, false, coverage);
         this.replicas = new ReplicaMonitor(cluster, settings.name(), corruptor);
         this.moves = new RebalanceDriver(cluster, faults, replicas, story);
-        settings.script().ifPresent(script -> cluster.settings().comparesStates(true));
+        settings.script().ifPresent(_ -> cluster.settings().comparesStates(true));
         this.checker = new HandlerChecker<>(
                 nameOf(newBehavior()), values, world::fail, clients::replied, world::runnableCount);
     }
@@ -262,11 +262,11 @@ final class TestKitRun<Command, Event, State> {
     /** Sends the client's next command when it is due, followed by the remaining ones. */
     private void sendNext(int number, String name) {
         List<PlannedCommand> left = toSend.getOrDefault(number, List.of());
-        if (left.isEmpty() || (left.get(0).isAfterFaults() && !isAfterFaults)) {
+        if (left.isEmpty() || (left.getFirst().isAfterFaults() && !isAfterFaults)) {
             busyClients--;
             return;
         }
-        PlannedCommand next = left.remove(0);
+        PlannedCommand next = left.removeFirst();
         world.after(next.atNanos() - world.nowNanos(), () -> {
             CommandGenerator<Command> generator = settings.generator().orElseThrow();
             SeededRandom random = SeededRandom.named(plan.seed(), "command " + next.number());

@@ -146,7 +146,7 @@ public final class TestKitRunner<Command, Event, State> {
         TestKitRun.reapply(settings, values, applied, "after all seeds had run", found);
         if (!found.isEmpty()) {
             RunPlan plan = plan(firstSeed);
-            throw failure(found.get(0), plan, plan, new Story(List.of()));
+            throw failure(found.getFirst(), plan, plan, new Story(List.of()));
         }
     }
 

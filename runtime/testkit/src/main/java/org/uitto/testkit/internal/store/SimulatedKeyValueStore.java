@@ -30,7 +30,7 @@ final class SimulatedKeyValueStore implements KeyValueStore {
     private NavigableMap<byte[], byte[]> values = new TreeMap<>(Arrays::compareUnsigned);
 
     private final NavigableMap<byte[], byte[]> oldValues = new TreeMap<>(Arrays::compareUnsigned);
-    private Predicate<byte[]> isClipped = key -> false;
+    private Predicate<byte[]> isClipped = _ -> false;
     private boolean isClosed;
     private BooleanSupplier isCorrupt = () -> false;
 
@@ -112,7 +112,7 @@ final class SimulatedKeyValueStore implements KeyValueStore {
     }
 
     private static void add(Map<String, Output> files, String name, byte[] key, byte[] value) {
-        Output file = files.computeIfAbsent(name, absent -> new Output(256, -1));
+        Output file = files.computeIfAbsent(name, _ -> new Output(256, -1));
         for (byte[] bytes : List.of(key, value)) {
             file.writeInt(bytes.length);
             file.writeBytes(bytes);

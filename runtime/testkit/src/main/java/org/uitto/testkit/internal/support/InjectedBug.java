@@ -8,7 +8,7 @@ import org.uitto.log.internal.LogView;
 @FunctionalInterface
 public interface InjectedBug {
     /** No bug. */
-    InjectedBug NONE = (before, decision, log) -> decision;
+    InjectedBug NONE = (_, decision, _) -> decision;
 
     /**
      * Returns the transition to use instead of {@code decision}. {@code log} does not contain the decision's writes

@@ -59,7 +59,7 @@ public final class RandomSeeder {
                     .bindTo(unsafe);
             return MethodHandles.insertArguments(putLong, 1, offset)
                     .asType(MethodType.methodType(void.class, Thread.class, long.class));
-        } catch (Throwable e) {
+        } catch (Throwable _) {
             return null;
         }
     }

@@ -91,7 +91,7 @@ public final class SimulatedStoreFiles implements StoreFiles {
     public void crash(RandomGenerator random) {
         unsynced.forEach((path, durable) -> files.computeIfPresent(
                 path,
-                (same, bytes) -> durable < 0 && random.nextBoolean()
+                (_, bytes) -> durable < 0 && random.nextBoolean()
                         ? null
                         : Arrays.copyOf(bytes, random.nextInt(Math.max(0, durable), bytes.length + 1))));
         unsynced.clear();

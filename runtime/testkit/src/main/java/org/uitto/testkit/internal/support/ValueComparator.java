@@ -61,7 +61,7 @@ public final class ValueComparator {
                     .getBytes(StandardCharsets.UTF_8));
             bytes.writeBytes(serialization.serialize(value).get());
             return Optional.of(bytes.toByteArray());
-        } catch (Exception e) {
+        } catch (Exception _) {
             return Optional.empty();
         }
     }

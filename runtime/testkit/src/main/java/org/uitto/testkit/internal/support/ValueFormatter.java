@@ -30,7 +30,7 @@ public final class ValueFormatter {
                         PrivateAccess.tryOpen(component.getAccessor());
                         return Optional.ofNullable(
                                 (ActorRef<?>) component.getAccessor().invoke(data));
-                    } catch (ReflectiveOperationException e) {
+                    } catch (ReflectiveOperationException _) {
                         return Optional.empty(); // The record's components are inaccessible.
                     }
                 }
@@ -48,7 +48,7 @@ public final class ValueFormatter {
             try {
                 PrivateAccess.tryOpen(component.getAccessor());
                 parts.add(component.getName() + "=" + component.getAccessor().invoke(data));
-            } catch (ReflectiveOperationException e) {
+            } catch (ReflectiveOperationException _) {
                 return data.toString(); // The record's components are inaccessible.
             }
         }

@@ -66,16 +66,16 @@ class StoreOpenerTest {
                 () -> {},
                 () -> {},
                 () -> true,
-                stateClass -> {},
+                _ -> {},
                 Optional::empty);
         DiskViews noViews = (DiskViews) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {DiskViews.class}, (views, method, arguments) -> null);
+                getClass().getClassLoader(), new Class<?>[] {DiskViews.class}, (_, _, _) -> null);
         return new DiskStore(
                 EntityTypeKey.create(Object.class, "Note"),
                 system,
                 setup,
-                id -> false,
-                store -> noViews,
+                _ -> false,
+                _ -> noViews,
                 new VersionDifferences<>());
     }
 }

@@ -92,7 +92,7 @@ class DurableMessagesTest {
         assertTrue(
                 cluster.join(cluster.messages().status(A, TIMEOUT)).oldestAge().toSeconds() >= 6);
 
-        cluster.fails = note -> false;
+        cluster.fails = _ -> false;
         assertEquals(1, cluster.join(cluster.messages().retry(A, parked.id(), TIMEOUT)));
         assertReceived("B/s", "A/r", "one", "bad", "two");
         assertEquals(0, cluster.join(cluster.messages().retry(A, parked.id(), TIMEOUT)));
@@ -180,7 +180,7 @@ class DurableMessagesTest {
         send("solo", "A/r", "1", "2");
         runFor(1);
         AtomicInteger attempts = new AtomicInteger();
-        cluster.fails = note -> attempts.incrementAndGet() == 1;
+        cluster.fails = _ -> attempts.incrementAndGet() == 1;
 
         if (action.equals("delete")) {
             cluster.type("A")
@@ -314,7 +314,7 @@ class DurableMessagesTest {
         if (restarts) {
             cluster.restartAll();
         }
-        cluster.fails = note -> false;
+        cluster.fails = _ -> false;
         cluster.groups().forEach(group -> cluster.retry(() -> cluster.messages().retryParked(group, TIMEOUT)));
         assertReceived("solo", to, "1", "2", "3", "4");
         cluster.awaitDelivery();
@@ -373,7 +373,7 @@ class DurableMessagesTest {
         List<NodeId> nodes = cluster.nodes();
         send(from, to, "kept");
         cluster.awaitDelivery();
-        cluster.faults.crash(nodes.get(0));
+        cluster.faults.crash(nodes.getFirst());
         cluster.awaitDelivery();
         send(from, to, "lost", "lost too");
         cluster.awaitDelivery();
@@ -381,7 +381,7 @@ class DurableMessagesTest {
         nodes.subList(1, 3)
                 .forEach(node -> cluster.join(
                         cluster.processOf(node).orElseThrow().raft().stop("solo")));
-        cluster.faults.start(nodes.get(0));
+        cluster.faults.start(nodes.getFirst());
         runFor(2);
         var recovery = cluster.client().operations().recovery();
         cluster.join(recovery.carryOut(
@@ -407,7 +407,7 @@ class DurableMessagesTest {
     void erasureRemovesUndeliveredAndParkedMessagesFromTheDisks() {
         cluster.settings().keepsEvents(true);
         cluster.startAll();
-        cluster.fails = note -> true;
+        cluster.fails = _ -> true;
         send("A/x", "absent", "quiet secret.");
         for (String peer : List.of("A/other", "B/y", "solo")) {
             send(peer, "A/x", "quiet secret.");
@@ -458,7 +458,7 @@ class DurableMessagesTest {
     void anErasureThatWaitsForAPeerFollowsItsEntityThroughASplitOrAMove(boolean isMove) {
         cluster.settings().proxyTimeouts(Duration.ofMillis(300), PeerCluster.LIMIT);
         cluster.startAll();
-        cluster.fails = note -> true;
+        cluster.fails = _ -> true;
         send("A/x", "B/y", "quiet secret.");
         runFor(2);
         assertTrue(hasSecret());

@@ -103,7 +103,7 @@ class MessageLimitsTest {
         List<String> texts = texts(5, 0);
         stash("A/r", texts.stream().map(text -> text + " ".repeat(20_000)).toList());
         AtomicInteger attempts = new AtomicInteger();
-        cluster.fails = note -> attempts.incrementAndGet() == 1;
+        cluster.fails = _ -> attempts.incrementAndGet() == 1;
 
         dropStash(action);
         runFor(1);
@@ -119,12 +119,12 @@ class MessageLimitsTest {
         start("");
         List<String> texts = texts(12, 10);
         stash("A/r", texts);
-        cluster.fails = note -> true;
+        cluster.fails = _ -> true;
         control("A/r", "open");
 
         cluster.world().runFor(Duration.ofMillis(millis));
         cluster.restartAll();
-        cluster.fails = note -> false;
+        cluster.fails = _ -> false;
 
         assertReceived("solo", "A/r", texts);
     }
@@ -138,7 +138,7 @@ class MessageLimitsTest {
         for (boolean isSent = false; !isSent; length -= isSent ? 0 : 8) {
             List<String> texts = texts(1, length);
             isSent = cluster.join(cluster.<Integer>ask("solo", replyTo -> new Peer.Emit(List.of(to), texts, replyTo))
-                    .handle((count, failure) -> failure == null));
+                    .handle((_, failure) -> failure == null));
         }
         cluster.awaitDelivery();
 
@@ -169,7 +169,7 @@ class MessageLimitsTest {
     void receiversThatSendToEachOtherContinueAfterAFailure(String members) {
         start("uitto.messages { max-inbox-bytes = 8000, max-attempts = 100 }");
         List<String> ring = List.of(members.split(","));
-        cluster.fails = note -> true;
+        cluster.fails = _ -> true;
         int sentCount = 0;
         for (int i = 0; i < 12; i++) {
             String from = ring.get(i % ring.size());
@@ -179,7 +179,7 @@ class MessageLimitsTest {
         }
         assertTrue(sentCount < 12, "The receivers were blocked");
 
-        cluster.fails = note -> false;
+        cluster.fails = _ -> false;
         cluster.awaitDelivery();
 
         assertEquals(2 * sentCount, receivedCount(ring));
@@ -195,14 +195,14 @@ class MessageLimitsTest {
     void receiversThatSendToEachOtherFinishAtTheMemoryLimit(String members) {
         start("uitto.messages.max-attempts = 100");
         List<String> ring = List.of(members.split(","));
-        cluster.fails = note -> true;
+        cluster.fails = _ -> true;
         send(
                 "A/s",
                 IntStream.range(0, 5).mapToObj(i -> ring.get(i % ring.size())).collect(Collectors.joining(",")),
                 List.of("twice"));
         report(new MemoryReport("other", Optional.of("1 MiB"), false, false));
 
-        cluster.fails = note -> false;
+        cluster.fails = _ -> false;
         runFor(10);
 
         assertEquals(31, receivedCount(ring));
@@ -213,11 +213,11 @@ class MessageLimitsTest {
         start("");
         List<String> ring = List.of("A/x", "B/y");
         ring.forEach(address -> control(address, "open")); // A new leader would forget the report.
-        cluster.fails = note -> true;
+        cluster.fails = _ -> true;
         send("A/s", "A/x,B/y,A/x,B/y,A/x", List.of("twice"));
         cluster.world().runFor(Duration.ofMillis(300)); // The first message reaches its inbox.
         report(new MemoryReport("other", Optional.of("1 MiB"), true, false));
-        cluster.fails = note -> false;
+        cluster.fails = _ -> false;
         runFor(5); // Longer than all attempts take.
         assertEquals(1, receivedCount(ring));
 

@@ -76,7 +76,7 @@ class MessageSimulationTest {
         void run() {
             cluster.startAll();
             List<String> groups = cluster.groups();
-            cluster.fails = note -> random.chance(0.1);
+            cluster.fails = _ -> random.chance(0.1);
             cluster.faults.activate(random.chance(0.5), UnaryOperator.identity());
             RunPlan.generate(world.seed(), 4, 0, 0, FAULTS)
                     .faults()

@@ -72,7 +72,7 @@ class MessagesOnNodesTest {
 
         @Override
         protected CommandHandler<Peer.Command, String, String> commandHandler() {
-            return (state, command) -> command instanceof Peer.Control query
+            return (_, command) -> command instanceof Peer.Control query
                     ? Effect().none().thenReply(query.replyTo(), String::length)
                     : Effect().persist(((Peer.Note) command).text()).thenSend(next, command);
         }
@@ -103,7 +103,7 @@ class MessagesOnNodesTest {
 
     @BeforeEach
     void start() {
-        sharding.init(Entity.of(Peer.keyOf("A"), context -> new Peer("A/" + context.getEntityId(), note -> false)));
+        sharding.init(Entity.of(Peer.keyOf("A"), context -> new Peer("A/" + context.getEntityId(), _ -> false)));
         ActorRef<Peer.Command> next = raft.start(second);
         raft.start(ReplicatedActor.of("first", () -> new Forwarder(next)));
     }
@@ -192,7 +192,7 @@ class MessagesOnNodesTest {
                 Optional.empty(),
                 join(raft.operations()
                                 .takeSnapshot(
-                                        "second", raft.operations().contacts().get(0), TIMEOUT))
+                                        "second", raft.operations().contacts().getFirst(), TIMEOUT))
                         .trouble());
         join(raft.stop("second"));
         ActorRef<Peer.Command> restarted = raft.start(second);
@@ -206,7 +206,7 @@ class MessagesOnNodesTest {
     void theTestKitReportsMessagesAndRefusesOrdinaryActors() {
         Peer.Note note = new Peer.Note("solo", List.of(), "abc");
         var kit = EventSourcedBehaviorTestKit.<Peer.Command, Peer.Line, Peer.Lines>create(
-                system, new Peer("solo", any -> false).ported());
+                system, new Peer("solo", _ -> false).ported());
         assertEquals(
                 List.of(SentMessage.to("next", note)),
                 kit.runCommand(new Peer.Note("", List.of("next"), "abc")).sent());

@@ -73,7 +73,7 @@ final class Peer extends ReplicatedBehavior<Peer.Command, Peer.Line, Peer.Lines>
 
             @Override
             public CommandHandler<Command, Line, Lines> commandHandler() {
-                return (state, command) -> handle(state, command).thenRun((Lines after) -> {});
+                return (state, command) -> handle(state, command).thenRun((Lines _) -> {});
             }
 
             @Override
@@ -100,7 +100,7 @@ final class Peer extends ReplicatedBehavior<Peer.Command, Peer.Line, Peer.Lines>
             return Effect().none().thenReply(get.replyTo, after -> after);
         } else if (command instanceof Control control) {
             Effect<Line, Lines> effect =
-                    Effect().persist(new Line(control.action, "", "")).thenReply(control.replyTo, after -> 0);
+                    Effect().persist(new Line(control.action, "", "")).thenReply(control.replyTo, _ -> 0);
             return control.action.equals("stop") ? effect.thenStop() : effect.thenUnstashAll();
         }
         Note note = (Note) command;
@@ -121,7 +121,7 @@ final class Peer extends ReplicatedBehavior<Peer.Command, Peer.Line, Peer.Lines>
         if (path.isEmpty()) {
             return Effect().persist(first);
         }
-        String to = path.get(0);
+        String to = path.getFirst();
         List<Line> lines = new ArrayList<>(first);
         texts.forEach(text -> lines.add(new Line("sent", to, text)));
         lines.removeIf(line -> line.text.startsWith("quiet"));

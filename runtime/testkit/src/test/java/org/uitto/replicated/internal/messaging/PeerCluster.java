@@ -53,7 +53,7 @@ final class PeerCluster extends SimulatedCluster {
     /** What a node hosts when it starts. Each name that starts with "solo" is an actor. */
     final Set<String> hosted = new TreeSet<>(Set.of("A", "B", "solo"));
 
-    Predicate<Peer.Note> fails = note -> false;
+    Predicate<Peer.Note> fails = _ -> false;
 
     private final Map<String, SimulatedEntityType<Peer.Command>> clientTypes = new TreeMap<>();
 

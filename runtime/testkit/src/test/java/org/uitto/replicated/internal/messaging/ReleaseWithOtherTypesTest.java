@@ -149,8 +149,8 @@ class ReleaseWithOtherTypesTest {
         try (LoggedLines log = new LoggedLines(Relay.class)) {
             send("A/s", "B/r", "one");
             cluster.world().runFor(Duration.ofSeconds(6));
-            Entity<Peer.Command, ?> type = Entity.of(Peer.keyOf("B"), context -> new Peer("B/r", note -> false))
-                    .withGroups(2);
+            Entity<Peer.Command, ?> type =
+                    Entity.of(Peer.keyOf("B"), _ -> new Peer("B/r", _ -> false)).withGroups(2);
             cluster.nodes().stream()
                     .map(node -> cluster.processOf(node).orElseThrow())
                     .forEach(process -> process.execute(() -> new SimulatedEntityType<>(process.raft(), type).host()));
@@ -423,12 +423,12 @@ class ReleaseWithOtherTypesTest {
         update(2, 1);
         assertRefused("n1:1 still hosts entities-B");
 
-        Raft first = cluster.processOf(cluster.nodes().get(0)).orElseThrow().raft();
+        Raft first = cluster.processOf(cluster.nodes().getFirst()).orElseThrow().raft();
         List.of(B, "entities2-B").forEach(group -> cluster.join(first.stop(group)));
         cluster.world().runFor(Duration.ofSeconds(2));
         assertRefused("Node n1: it has hosted entities-B since its process started");
 
-        cluster.faults.crash(cluster.nodes().get(0));
+        cluster.faults.crash(cluster.nodes().getFirst());
         assertRefused("n1:1 does not respond");
 
         release("A", "B", "solo");

@@ -18,18 +18,18 @@ class SenderInTestKitTest {
     void aSenderPassesTheTestKitOfOneGroup() {
         Function<ActorRef<Object>, Peer.Command> emit =
                 replyTo -> new Peer.Emit(List.of("absent"), List.of("text"), replyTo.narrow());
-        ReplicatedTestKit.of("solo", () -> new Peer("solo", note -> false))
+        ReplicatedTestKit.of("solo", () -> new Peer("solo", _ -> false))
                 .config(Peer.REGISTRATIONS)
                 .faults(Faults.random())
                 .seeds(1, 2)
-                .commands(5, (random, replyTo) -> emit.apply(replyTo))
+                .commands(5, (_, replyTo) -> emit.apply(replyTo))
                 .check(Models.sequential());
-        var entity = Entity.of(Peer.keyOf("A"), context -> new Peer("A/x", note -> false));
+        var entity = Entity.of(Peer.keyOf("A"), _ -> new Peer("A/x", _ -> false));
         ReplicatedTestKit.in("A", entity::hostBehavior)
                 .config(Peer.REGISTRATIONS)
                 .faults(Faults.random())
                 .seeds(1, 2)
-                .commands(5, (random, replyTo) -> new ShardingEnvelope<>("x", emit.apply(replyTo)))
+                .commands(5, (_, replyTo) -> new ShardingEnvelope<>("x", emit.apply(replyTo)))
                 .check(Models.sequential());
     }
 }

@@ -81,12 +81,12 @@ final class AlarmClock extends ReplicatedBehavior<AlarmClock.Command, AlarmClock
                 .forAnyState()
                 .onCommand(
                         Order.class,
-                        (state, order) -> Effect()
+                        (_, order) -> Effect()
                                 .persist(new Ordered(order.bell(), order.atMillis()))
                                 .thenReply(order.replyTo(), after -> after))
                 .onCommand(
                         CallOff.class,
-                        (state, callOff) -> Effect()
+                        (_, callOff) -> Effect()
                                 .persist(new CalledOff(callOff.bell()))
                                 .thenReply(callOff.replyTo(), after -> after))
                 .onCommand(Ring.class, (state, ring) -> {
@@ -110,7 +110,7 @@ final class AlarmClock extends ReplicatedBehavior<AlarmClock.Command, AlarmClock
             } else if (event instanceof CalledOff calledOff) {
                 ordered.remove(calledOff.bell());
             } else if (event instanceof Rung ring) {
-                ordered.computeIfPresent(ring.bell(), (bell, atMillis) -> atMillis > 0 ? null : atMillis);
+                ordered.computeIfPresent(ring.bell(), (_, atMillis) -> atMillis > 0 ? null : atMillis);
                 rung.add(ring.bell());
             }
             return new State(ordered, rung);

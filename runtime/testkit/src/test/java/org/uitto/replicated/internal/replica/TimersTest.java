@@ -30,7 +30,7 @@ import org.uitto.testkit.ScriptedRun;
 @Tag("thorough")
 class TimersTest {
     private static ReplicatedTestKit<Command, AlarmClock.Event, State> bells(int failures) {
-        return ReplicatedTestKit.of("bells", () -> new AlarmClock(failures, isOrdered -> {}))
+        return ReplicatedTestKit.of("bells", () -> new AlarmClock(failures, _ -> {}))
                 .config(AlarmClock.REGISTRATIONS);
     }
 
@@ -191,7 +191,7 @@ class TimersTest {
     @Test
     void aRehearsalReturnsTheTimersOfAState() {
         ReplicatedBehaviorTestKit<Command, AlarmClock.Event, State> rehearsal =
-                ReplicatedBehaviorTestKit.of(new AlarmClock(0, isOrdered -> {}));
+                ReplicatedBehaviorTestKit.of(new AlarmClock(0, _ -> {}));
         State ordered = rehearsal.apply(rehearsal.emptyState(), new AlarmClock.Ordered("noon", 30_000));
 
         assertEquals(Timers.none(), rehearsal.timers(rehearsal.emptyState()));

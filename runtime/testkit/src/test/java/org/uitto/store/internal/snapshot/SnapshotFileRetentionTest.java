@@ -180,7 +180,7 @@ class SnapshotFileRetentionTest {
 
     private void assertFailed(String reason) {
         assertEquals(1, outcomes.size());
-        assertTrue(outcomes.get(0).orElseThrow().contains(reason), outcomes::toString);
+        assertTrue(outcomes.getFirst().orElseThrow().contains(reason), outcomes::toString);
     }
 
     @Test

@@ -27,9 +27,9 @@ public record Article(String id, String authorId, Instant createdAt, Content con
             Unique.of(KEY, "slug", 1, article -> Optional.of(Key.of(article.content.slug)));
 
     /** The articles by tag, author and time. Null stands for any tag or author. */
-    static final View<Article, Done> LISTS = View.of(KEY, "lists", 1, (id, article) -> article.listRows());
+    static final View<Article, Done> LISTS = View.of(KEY, "lists", 1, (_, article) -> article.listRows());
 
-    static final View<Article, Done> BY_FAN = View.of(KEY, "by-fan", 1, (id, article) -> article.fanRows());
+    static final View<Article, Done> BY_FAN = View.of(KEY, "by-fan", 1, (_, article) -> article.fanRows());
 
     private List<View.Row<Done>> listRows() {
         return Stream.concat(content.tags.stream(), Stream.of((String) null))

@@ -16,7 +16,7 @@ public record Comment(String articleId, int number, String authorId, Instant cre
     static final EntityTypeKey<RecordCommand<Comment>> KEY = RecordBehavior.typeKey("Comment");
 
     static final View<Comment, Done> BY_ARTICLE = View.of(
-            KEY, "by-article", 1, (id, comment) -> List.of(View.row(Key.of(comment.articleId, comment.createdAt))));
+            KEY, "by-article", 1, (_, comment) -> List.of(View.row(Key.of(comment.articleId, comment.createdAt))));
 
     public static String idOf(String articleId, int number) {
         return articleId + "/" + number;

@@ -107,7 +107,7 @@ public final class Credentials {
                     name = value;
                 }
             }
-        } catch (SSLPeerUnverifiedException | NamingException e) {
+        } catch (SSLPeerUnverifiedException | NamingException _) {
             return ""; // The client is anonymous.
         }
         tls.putValue(COMMON_NAME, name);

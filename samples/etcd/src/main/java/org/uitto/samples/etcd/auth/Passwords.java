@@ -45,7 +45,7 @@ public final class Passwords {
                         .setNameFormat("etcd-bcrypt-%d")
                         .setDaemon(true)
                         .build(),
-                (task, full) -> {
+                (_, _) -> {
                     throw Status.RESOURCE_EXHAUSTED
                             .withDescription("etcdserver: too many requests")
                             .asRuntimeException();
@@ -66,7 +66,7 @@ public final class Passwords {
                 return BCrypt.verifyer(VERSION, LongPasswordStrategies.none())
                         .verify(significantBytes(password), hash.toByteArray())
                         .verified;
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 return false;
             }
         });

@@ -127,7 +127,7 @@ public final class Tokens {
         byte[] bytes;
         try {
             bytes = Base64.getUrlDecoder().decode(token);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
         int signed = bytes.length - SIGNATURE_BYTES;

@@ -36,7 +36,7 @@ public final class DatabaseFile {
     /** @param buckets in the order of their names */
     public DatabaseFile(List<Bucket> buckets) {
         this.buckets = buckets;
-        this.layout = writeTrees(page -> {}); // A dry run, because the meta pages depend on the pages that follow them.
+        this.layout = writeTrees(_ -> {}); // A dry run, because the meta pages depend on the pages that follow them.
     }
 
     /**
@@ -145,7 +145,7 @@ public final class DatabaseFile {
             while (level.size() > 1) {
                 level = writeLevel(BRANCH, level.iterator());
             }
-            return level.get(0).child();
+            return level.getFirst().child();
         }
 
         /** Fills pages with {@code elements}, and returns a branch element for each page. */
@@ -156,7 +156,7 @@ public final class DatabaseFile {
             while (elements.hasNext()) {
                 Element element = elements.next();
                 if (!page.isEmpty() && bytes + element.bytes() > PAGE_BYTES) {
-                    written.add(Element.child(write(kind, page), page.get(0).key()));
+                    written.add(Element.child(write(kind, page), page.getFirst().key()));
                     page.clear();
                     bytes = HEADER_BYTES;
                 }
@@ -165,7 +165,7 @@ public final class DatabaseFile {
             }
             if (!page.isEmpty() || written.isEmpty()) {
                 ByteString first =
-                        page.isEmpty() ? ByteString.EMPTY : page.get(0).key();
+                        page.isEmpty() ? ByteString.EMPTY : page.getFirst().key();
                 written.add(Element.child(write(kind, page), first));
             }
             return written;

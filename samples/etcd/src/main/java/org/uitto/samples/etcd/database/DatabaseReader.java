@@ -89,7 +89,7 @@ public final class DatabaseReader {
         if (found.isEmpty()) {
             return false;
         }
-        new Traversal().visit(rootOf(found.get(0)), 0, (key, value) -> {
+        new Traversal().visit(rootOf(found.getFirst()), 0, (key, value) -> {
             long size = value.end() - key.start();
             if (size > maxEntryBytes) {
                 throw new InvalidSnapshotException(

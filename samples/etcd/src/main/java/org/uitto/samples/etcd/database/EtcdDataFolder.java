@@ -19,7 +19,7 @@ public final class EtcdDataFolder {
     public static void check(Path journal, Path folder) {
         boolean isEtcds =
                 Stream.of("member/snap", "member/wal", "snap/db").anyMatch(part -> Files.exists(folder.resolve(part)));
-        String[] files = journal.toFile().list((directory, name) -> !name.equals("member"));
+        String[] files = journal.toFile().list((_, name) -> !name.equals("member"));
         if (isEtcds && (files == null || files.length == 0)) {
             throw new SettingsRefused(
                     folder.toAbsolutePath()

@@ -89,11 +89,11 @@ public final class EtcdFlags {
             }
         });
         try {
-            flag("listen-client-urls").map(urls -> urls.addresses().get(0)).ifPresent(first -> {
+            flag("listen-client-urls").map(urls -> urls.addresses().getFirst()).ifPresent(first -> {
                 addUnlessGiven(all, "--host", first.host());
                 addUnlessGiven(all, "--port", String.valueOf(first.port()));
             });
-        } catch (SettingsRefused e) {
+        } catch (SettingsRefused _) {
             return all; // applyTo reports it.
         }
         return all;
@@ -254,7 +254,7 @@ public final class EtcdFlags {
         private void advertise(FlagValue urls) {
             List<Contact> addresses = urls.addresses();
             urls.checkScheme(usesTls());
-            set("uitto-etcd.advertised-address", urls, addresses.get(0).toString());
+            set("uitto-etcd.advertised-address", urls, addresses.getFirst().toString());
             if (addresses.size() > 1) {
                 warnings.accept("the member list has only the first URL of " + urls.source() + ".");
             }

@@ -57,9 +57,7 @@ public final class GrpcMetrics implements ServerInterceptor {
 
     private Counters countersOf(MethodDescriptor<?, ?> method) {
         Counters known = methods.get(method.getFullMethodName());
-        return known != null
-                ? known
-                : methods.computeIfAbsent(method.getFullMethodName(), name -> new Counters(method));
+        return known != null ? known : methods.computeIfAbsent(method.getFullMethodName(), _ -> new Counters(method));
     }
 
     @Override

@@ -139,10 +139,10 @@ public final class Run implements AutoCloseable {
         List<String> leaders = new ArrayList<>();
         await("the nodes did not elect a leader", () -> {
             ReplicaStatuses replicas = replicas(actor);
-            replicas.leader().filter(leader -> replicas.areComplete()).ifPresent(leaders::add);
+            replicas.leader().filter(_ -> replicas.areComplete()).ifPresent(leaders::add);
             return !leaders.isEmpty();
         });
-        return leaders.get(0);
+        return leaders.getFirst();
     }
 
     /**
@@ -170,7 +170,7 @@ public final class Run implements AutoCloseable {
         long seconds = 2 * TIMEOUT.toSeconds();
         try {
             return stage.toCompletableFuture().get(seconds, TimeUnit.SECONDS);
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             throw new TimeoutException("the client's commands did not complete within " + seconds + " s");
         }
     }

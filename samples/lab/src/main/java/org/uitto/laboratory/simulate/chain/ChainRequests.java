@@ -129,7 +129,7 @@ final class ChainRequests {
         if (isTell) {
             openTells.put(id, () -> sender.process().execute(() -> append(sender, entityId)));
         }
-        outcome.whenComplete((result, failure) -> {
+        outcome.whenComplete((_, failure) -> {
             openTells.remove(id);
             if (failure instanceof ReplicationException known && known.isWithoutEffect()) {
                 histories.onRefused(id, failure);
@@ -158,7 +158,7 @@ final class ChainRequests {
     }
 
     private Map<String, Integer> acknowledgedTo(EntityProcess sender) {
-        return acknowledged.computeIfAbsent(sender, first -> new HashMap<>());
+        return acknowledged.computeIfAbsent(sender, _ -> new HashMap<>());
     }
 
     private void read(EntityProcess sender, String id, Consistency consistency, int minCount) {

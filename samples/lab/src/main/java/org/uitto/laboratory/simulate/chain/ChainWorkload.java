@@ -107,7 +107,7 @@ public final class ChainWorkload implements Workload {
     }
 
     private ReplicaChecker replicasOf(CommittedGroup group) {
-        return replicas.computeIfAbsent(group.id(), first -> new ReplicaChecker(cluster, group));
+        return replicas.computeIfAbsent(group.id(), _ -> new ReplicaChecker(cluster, group));
     }
 
     private void onCommitted(CommittedGroup group, EntityEvent event) {
@@ -137,7 +137,7 @@ public final class ChainWorkload implements Workload {
 
     private <C, E, S> ReplicatedBehavior<C, E, S> observed(
             ReplicatedBehavior<C, E, S> behavior, NodeId node, GroupId id, @Nullable CommittedGroup group) {
-        return new InterceptedBehavior<>(behavior, (state, command, handler) -> {
+        return new InterceptedBehavior<>(behavior, (_, command, handler) -> {
             ledger.beforeCommand(node, id);
             return group == null ? handler.get() : order.handle(group.number(), group.raft(), node, command, handler);
         });
@@ -194,7 +194,7 @@ public final class ChainWorkload implements Workload {
         if (cluster.checksLogs()) {
             requests.request(sender, entityId);
         } else if (waiting.add(sender)) {
-            write(sender, entityId).whenComplete((receipt, failure) -> waiting.remove(sender));
+            write(sender, entityId).whenComplete((_, _) -> waiting.remove(sender));
         }
     }
 

@@ -55,7 +55,7 @@ final class EntityHistories {
     }
 
     private History of(String entityId) {
-        return histories.computeIfAbsent(entityId, first -> new History());
+        return histories.computeIfAbsent(entityId, _ -> new History());
     }
 
     /** Records a command that is about to be sent, and returns its id. */

@@ -216,7 +216,7 @@ final class HashChain extends ReplicatedBehavior<HashChain.Command, HashChain.Ev
                 return Effect().reply(inspect.replyTo(), state);
             } else if (command instanceof Command.Note note) {
                 Event event = new Event.Noted(note.id(), state.version(), note.note());
-                return Effect().persist(event).thenReply(note.replyTo(), after -> new Receipt(event, history));
+                return Effect().persist(event).thenReply(note.replyTo(), _ -> new Receipt(event, history));
             } else if (command instanceof Command.Tick) {
                 return Effect().persist(new Event.Noted(TICK, state.version(), ""));
             }

@@ -54,7 +54,7 @@ final class LedgerChecker {
         if (events.putIfAbsent(event.hash(), event) == null
                 && event.id() != HashChain.TICK
                 && !(event instanceof Event.Expired)) {
-            Set<Long> others = hashesByCommand.computeIfAbsent(event.id(), id -> new HashSet<>());
+            Set<Long> others = hashesByCommand.computeIfAbsent(event.id(), _ -> new HashSet<>());
             cluster.require(
                     others.isEmpty() || Collections.disjoint(others, chainOf(head)),
                     "A command took effect twice",
@@ -80,7 +80,7 @@ final class LedgerChecker {
                 receipt.event().id() == id, "A client received the reply to another command", client, id, receipt);
         acknowledgedCount++;
         acknowledged
-                .computeIfAbsent(receipt.history(), history -> new TreeMap<>())
+                .computeIfAbsent(receipt.history(), _ -> new TreeMap<>())
                 .merge(
                         entityId,
                         new Version(

@@ -79,7 +79,7 @@ final class LedgerReader {
                                 .members()
                                 .replicaPath(
                                         group, ReplicaAddress.parse(contact).orElseThrow())),
-                members -> {},
+                _ -> {},
                 Optional::empty,
                 Optional.empty(),
                 Duration.ofSeconds(10)));
@@ -100,7 +100,7 @@ final class LedgerReader {
         events.events(EntityEvent.class, GroupLayout.nameOf(HashChain.KEY, 0), EventOffset.parse(storedOffset))
                 .runForeach(this::onEvent, system)
                 .whenCompleteAsync(
-                        (done, failure) -> {
+                        (_, failure) -> {
                             if (failure != null) {
                                 onError(failure);
                                 // After a delay, these small logs would be compacted beyond the new offset again.

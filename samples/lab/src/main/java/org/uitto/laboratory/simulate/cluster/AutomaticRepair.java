@@ -55,13 +55,13 @@ final class AutomaticRepair {
         heal();
         world.runFor(Duration.ofSeconds(5));
         NodeId lost = Draws.any(
-                random, List.copyOf(commands.configurationOf(groups.get(0)).voters()));
+                random, List.copyOf(commands.configurationOf(groups.getFirst()).voters()));
         cluster.wipe(lost);
         running.remove(lost);
         commands.connectTo(List.copyOf(running));
         cluster.await("Automatic repair did not restore full replication", this::isBalanced, this::status);
         cluster.histories().requireVoters(0);
-        restartWith(node -> UittoSettings.of(cluster.system().system()).repair());
+        restartWith(_ -> UittoSettings.of(cluster.system().system()).repair());
         return running;
     }
 
@@ -92,7 +92,7 @@ final class AutomaticRepair {
         if (random.chance(0.6)) {
             heal();
         }
-        NodeId victim = status().filter(status -> random.chance(0.4))
+        NodeId victim = status().filter(_ -> random.chance(0.4))
                 .map(NodesStatus::coordinator)
                 .orElse(Draws.any(random, running));
         switch (random.below(4)) {
@@ -102,9 +102,7 @@ final class AutomaticRepair {
                 world.network()
                         .partition(
                                 List.of(victim),
-                                running.stream()
-                                        .filter(node -> random.chance(0.5))
-                                        .toList());
+                                running.stream().filter(_ -> random.chance(0.5)).toList());
             default -> cluster.kill(victim);
         }
         world.runFor(Duration.ofMillis(random.between(1, 2_000)));

@@ -109,10 +109,8 @@ public final class Clients {
         List<Split> splits = cluster.invariants().layout().splits();
         return cluster.workload().entityIds().stream()
                 .filter(id -> !splits.isEmpty()
-                        && cluster.key().sliceOf(id)
-                                >= splits.get(splits.size() - 1).firstSlice()
-                        && cluster.key().sliceOf(id)
-                                < splits.get(splits.size() - 1).endSlice())
+                        && cluster.key().sliceOf(id) >= splits.getLast().firstSlice()
+                        && cluster.key().sliceOf(id) < splits.getLast().endSlice())
                 .findFirst()
                 .orElseGet(this::anyEntity);
     }
@@ -124,7 +122,7 @@ public final class Clients {
         }
         NodeId client = cluster.startClient(cluster.nodes()).process().id();
         longRunning.add(client);
-        keepSending(client, random.chance(0.7) ? cluster.workload().entityIds().get(0) : anyEntity());
+        keepSending(client, random.chance(0.7) ? cluster.workload().entityIds().getFirst() : anyEntity());
     }
 
     private void keepSending(NodeId client, String entityId) {

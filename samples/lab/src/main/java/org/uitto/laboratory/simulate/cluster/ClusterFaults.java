@@ -82,7 +82,7 @@ public final class ClusterFaults {
         this.invariants = cluster.invariants();
         this.machines = cluster.setup().machines();
         this.random = world.random("faults");
-        Stream.of(Kind.values()).filter(kind -> random.chance(0.5)).forEach(kinds::add);
+        Stream.of(Kind.values()).filter(_ -> random.chance(0.5)).forEach(kinds::add);
 
         this.chancePerStage = random.between(20, 70) / 100.0;
         this.losesDisk = Draws.any(random, machines);
@@ -93,7 +93,7 @@ public final class ClusterFaults {
         isActive = !kinds.isEmpty();
         cluster.faults().activate(random.chance(0.5), NetworkConditions::milder);
         usualConditions = world.network().conditions();
-        invariants.onStage(stage -> injectSoon());
+        invariants.onStage(_ -> injectSoon());
         injectSoon();
     }
 
@@ -112,7 +112,7 @@ public final class ClusterFaults {
         CommittedGroup group =
                 Draws.any(random, List.of(invariants.firstGroup(), invariants.parent(), invariants.newGroup()));
         NodeId node = cluster.leaderOf(group.id())
-                .filter(leader -> random.chance(0.6))
+                .filter(_ -> random.chance(0.6))
                 .orElseGet(() -> Draws.any(random, machines));
         Stage stage = invariants.stage();
         if (inject(kind, group, node)) {
@@ -140,7 +140,7 @@ public final class ClusterFaults {
             case LOST_DISK -> inject(Fault.LOST_DISK, losesDisk, 0);
             case CORRUPT_STORE ->
                 cluster.processOf(losesDisk)
-                        .filter(process -> cluster.setup().members().size() > 1)
+                        .filter(_ -> cluster.setup().members().size() > 1)
                         .ifPresent(process -> process.storeProvider().corrupt(duration()));
             case FAILING_STORE -> failStores(random.chance(0.3) ? machines : List.of(node));
             case SNAPSHOT ->
@@ -220,13 +220,13 @@ public final class ClusterFaults {
             change = change.adding(node, SimulatedCluster.memberAt(node));
         }
         if (!others.isEmpty() && random.chance(0.2)) {
-            change = change.addingLearner(others.get(0), SimulatedCluster.memberAt(others.get(0)));
+            change = change.addingLearner(others.getFirst(), SimulatedCluster.memberAt(others.getFirst()));
         }
         while (!voters.isEmpty() && voters.size() + addedCount > 3 && random.chance(0.9)) {
             change = change.removing(voters.remove(random.below(voters.size())));
         }
         MembershipChange request = change;
-        Optional<NodeId> leader = cluster.leaderOf(group.id()).filter(any -> !request.equals(MembershipChange.NONE));
+        Optional<NodeId> leader = cluster.leaderOf(group.id()).filter(_ -> !request.equals(MembershipChange.NONE));
         leader.ifPresent(node -> {
             world.trace().add(time() + "change " + group + " by " + request);
             cluster.tell(node, group.id(), new ReplicaInput.ChangeMembers(request, ignored()));

@@ -65,7 +65,7 @@ public final class CommittedGroup {
 
             @Override
             protected CommandHandler<Object, Object, Integer> commandHandler() {
-                return (state, command) -> Effect().none();
+                return (_, _) -> Effect().none();
             }
 
             @Override
@@ -82,7 +82,7 @@ public final class CommittedGroup {
                 StateMachineDefinition.of(reader).create(StateMachineContext.standalone(system, () -> 0)),
                 StateMachineDefinition.of(reader).addressing(),
                 new ValueCodec(system),
-                omission -> {});
+                _ -> {});
     }
 
     public int number() {
@@ -140,7 +140,7 @@ public final class CommittedGroup {
     private void readUpTo(long commitIndex, LogView view) {
         try {
             for (long index = log.index() + 1; index <= commitIndex; index++) {
-                log.apply(view.read(index, index, Long.MAX_VALUE).get(0), null);
+                log.apply(view.read(index, index, Long.MAX_VALUE).getFirst(), null);
             }
         } catch (CodecException e) {
             world.fail(e);

@@ -162,7 +162,7 @@ final class ConcurrentOperations {
         return cluster.retryAsync(
                         "A rebuild keeps failing",
                         () -> remoteType().rebuild().run().whenComplete(this::checkRebuild))
-                .thenCompose(report -> times == 1 ? CompletableFuture.completedFuture(true) : rebuild(times - 1));
+                .thenCompose(_ -> times == 1 ? CompletableFuture.completedFuture(true) : rebuild(times - 1));
     }
 
     /** A replica that has installed a snapshot may lack events for a while, and a leader with old classes cannot represent new ones. */

@@ -101,7 +101,7 @@ public final class EntityCluster extends SimulatedCluster {
                 false,
                 coverage);
         settings().bootstrapDelay(system().system().settings().config().getDuration("uitto.raft.bootstrap-delay"));
-        settings().repair(node -> UittoSettings.of(system().system()).repair());
+        settings().repair(_ -> UittoSettings.of(system().system()).repair());
         // A node finds a group that it has never been in only if its settings list a member, so all nodes list each
         // other.
         nodes().forEach(node ->
@@ -260,7 +260,7 @@ public final class EntityCluster extends SimulatedCluster {
 
     /** Returns the process that {@code machine} runs; empty if it is down. */
     Optional<EntityProcess> entitiesOn(NodeId machine) {
-        return processOf(machine).map(running -> processes.get(machine));
+        return processOf(machine).map(_ -> processes.get(machine));
     }
 
     void kill(NodeId machine) {
@@ -340,7 +340,7 @@ public final class EntityCluster extends SimulatedCluster {
     /** Waits for the operations that run in the background. */
     public void awaitOperations() {
         while (!inProgress.isEmpty()) {
-            join(inProgress.remove(0));
+            join(inProgress.removeFirst());
         }
     }
 

@@ -86,7 +86,7 @@ public final class Erasures {
         for (NodeId node : cluster.nodes()) {
             if (!cluster.world().node(node).isUp()
                     && cluster.join(forget(node)
-                            .handle((done, refusal) -> String.valueOf(refusal).contains("is responsive")))) {
+                            .handle((_, refusal) -> String.valueOf(refusal).contains("is responsive")))) {
                 // It has stopped so recently that the other nodes have not noticed. It may also return.
                 cluster.retry(
                         "A lost node cannot be forgotten",

@@ -95,7 +95,7 @@ public final class LogHistories {
     void recoverOnly(GroupId recovered) {
 
         switchTo(newHistory(), true);
-        histories.forEach((node, groups) -> groups.replaceAll(
+        histories.forEach((_, groups) -> groups.replaceAll(
                 (group, history) -> history == previous && !group.equals(recovered) ? current : history));
     }
 
@@ -106,7 +106,7 @@ public final class LogHistories {
     }
 
     void assign(NodeId node, GroupId group, int history) {
-        histories.computeIfAbsent(node, first -> new HashMap<>()).put(group, history);
+        histories.computeIfAbsent(node, _ -> new HashMap<>()).put(group, history);
     }
 
     public int historyOf(NodeId node, GroupId group) {
@@ -171,7 +171,7 @@ public final class LogHistories {
                             members.voters().size() >= minVoters, "A group has shrunk", group, members));
         }
         if (isLeader) {
-            Set<Long> terms = termsWithLeader.computeIfAbsent(List.of(group, history), any -> new HashSet<>());
+            Set<Long> terms = termsWithLeader.computeIfAbsent(List.of(group, history), _ -> new HashSet<>());
             terms.add(state.term());
             cluster.require(terms.size() <= MAX_ELECTIONS, "The leadership of a group keeps changing", group);
         }

@@ -117,7 +117,7 @@ public final class OperatorCommands {
     boolean startBackup() {
         boolean isFirst = fileCount == 0;
         if (isFirst) {
-            cluster.addOperation(backUp(Optional.empty(), false).exceptionally(failure -> false));
+            cluster.addOperation(backUp(Optional.empty(), false).exceptionally(_ -> false));
         }
         return isFirst;
     }
@@ -139,9 +139,9 @@ public final class OperatorCommands {
 
     /** Restores {@code backup} on the first of {@code members}, which is down and has an empty disk. */
     void restore(Path backup, List<NodeId> members) {
-        ActorSystem<?> system = cluster.systemOf(members.get(0)).system();
+        ActorSystem<?> system = cluster.systemOf(members.getFirst()).system();
         Map<String, String> settings =
-                new HashMap<>(Map.of("uitto.node", members.get(0).value()));
+                new HashMap<>(Map.of("uitto.node", members.getFirst().value()));
         members.forEach(member -> settings.put("uitto.members." + member, SimulatedCluster.addressOf(member)));
         try {
             Restore.through(
@@ -149,7 +149,7 @@ public final class OperatorCommands {
                     ConfigFactory.parseMap(settings)
                             .withFallback(system.settings().config()),
                     BackupChain.endingWith(backup),
-                    cluster.world().disks().of(members.get(0))::storeFiles);
+                    cluster.world().disks().of(members.getFirst())::storeFiles);
         } catch (IOException e) {
             throw new AssertionError("Failed to restore a backup: " + e.getMessage(), e);
         }
@@ -167,7 +167,7 @@ public final class OperatorCommands {
                 () -> planRecovery(group, lost).obstacle().isEmpty(),
                 () -> planRecovery(group, lost));
         RecoveryPlan plan = planRecovery(group, lost);
-        invariants.assign(new NodeId(plan.survivors().get(0).node()), new GroupId(group), invariants.current());
+        invariants.assign(new NodeId(plan.survivors().getFirst().node()), new GroupId(group), invariants.current());
         RecoveryOutcome outcome = cluster.join(operations().recovery().carryOut(plan, TIMEOUT));
         cluster.require(outcome.result() == RecoveryOutcome.Result.DONE, "A forced recovery did not complete", outcome);
     }
@@ -248,7 +248,7 @@ public final class OperatorCommands {
                                         replyTo -> new ReplicaInput.GetEvents(index, replyTo),
                                         REPLY_TIMEOUT,
                                         system.scheduler()))
-                                .handle((page, timeout) -> Optional.ofNullable(page))));
+                                .handle((page, _) -> Optional.ofNullable(page))));
     }
 
     /** Splits the group that owns {@code slice}, unless it starts there. Returns the group that does. */
@@ -272,20 +272,20 @@ public final class OperatorCommands {
     CompletionStage<GroupLayout> startMoveOfType() {
 
         String owner = GroupLayout.nameOf(cluster.key(), layout().ownerOf(0));
-        Optional<String> log = Optional.of(Sharing.LOG)
-                .filter(name -> cluster.raftGroupOf(owner).equals(owner));
+        Optional<String> log =
+                Optional.of(Sharing.LOG).filter(_ -> cluster.raftGroupOf(owner).equals(owner));
         cluster.count(log.isPresent() ? "MOVE TYPE: IN" : "MOVE TYPE: OUT");
         outsideLogNanos = Long.MAX_VALUE;
         return cluster.retryAsync(
                         "A move of the type failed", () -> process().entities().move(log, TIMEOUT))
-                .whenComplete((layout, failure) ->
-                        log.ifPresent(name -> outsideLogNanos = cluster.world().nowNanos()));
+                .whenComplete((_, _) ->
+                        log.ifPresent(_ -> outsideLogNanos = cluster.world().nowNanos()));
     }
 
     /** Requires that the split of a shared type is refused. */
     void requireNoSplit() {
-        String outcome = cluster.join(
-                process().entities().split(1, TIMEOUT).handle((group, failure) -> String.valueOf(failure)));
+        String outcome =
+                cluster.join(process().entities().split(1, TIMEOUT).handle((_, failure) -> String.valueOf(failure)));
         cluster.require(
                 outcome.contains("shared log") || (cluster.setup().hasFaults() && outcome.contains("Timeout")),
                 "The split of a shared type was not refused",
@@ -390,7 +390,7 @@ public final class OperatorCommands {
     public Optional<ReplicaStatus> status(NodeId node, String group) {
         return cluster.join(operations()
                 .status(group, SimulatedCluster.addressOf(node), REPLY_TIMEOUT)
-                .handle((status, timeout) -> Optional.ofNullable(status)));
+                .handle((status, _) -> Optional.ofNullable(status)));
     }
 
     /** Deletes the backups and their folder. */

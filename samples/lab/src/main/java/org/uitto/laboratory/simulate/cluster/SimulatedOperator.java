@@ -321,7 +321,7 @@ public final class SimulatedOperator {
                         "backup " + (backups.indexOf(backup) + 1) + " is restored for " + members + " as history",
                         history);
         commands.restore(backup.file(), members);
-        histories.assign(members.get(0), history);
+        histories.assign(members.getFirst(), history);
         return history;
     }
 
@@ -345,7 +345,7 @@ public final class SimulatedOperator {
 
     /** The operator restores one node by mistake. The others have newer data and must continue, also after a restart. */
     private void restoreOnMinority(Backup backup) {
-        NodeId restored = members.get(0);
+        NodeId restored = members.getFirst();
         List<NodeId> majority = without(members, List.of(restored));
         nodes.wipe(restored);
         world.runFor(DOWNTIME);
@@ -382,7 +382,7 @@ public final class SimulatedOperator {
             survivors.forEach(nodes::start);
         }
         histories.switchTo(histories.newHistory(), true);
-        workload.onRecovery(entityId -> true);
+        workload.onRecovery(_ -> true);
         groups.forEach(group -> commands.recover(group, lost));
         nodes.setHasAllEvents(false); // The survivors may not have copied them all.
         setMembers(survivors);
@@ -446,7 +446,7 @@ public final class SimulatedOperator {
 
     /** While one follower is down, the state of the other is corrupted and saved in a snapshot. Both restart, and no client writes. */
     private void restartFromDivergentSnapshot() {
-        List<NodeId> followers = some(without(members, List.of(commands.leaderOf(groups.get(0)))), 2);
+        List<NodeId> followers = some(without(members, List.of(commands.leaderOf(groups.getFirst()))), 2);
         NodeId corrupted = followers.get(0);
         clients.setIdle(true);
         nodes.kill(followers.get(1));
@@ -455,7 +455,7 @@ public final class SimulatedOperator {
         runForUpTo(10);
         nodes.tell(
                 corrupted,
-                new GroupId(groups.get(0)),
+                new GroupId(groups.getFirst()),
                 new ReplicaInput.TakeSnapshot(nodes.system().system().ignoreRef()));
         world.runFor(DOWNTIME);
         nodes.kill(corrupted);
@@ -473,7 +473,7 @@ public final class SimulatedOperator {
     }
 
     private Optional<String> stateDigest(NodeId node) {
-        return commands.status(node, groups.get(0)).map(ReplicaStatus::stateDigest);
+        return commands.status(node, groups.getFirst()).map(ReplicaStatus::stateDigest);
     }
 
     /** Changes the voters, and deletes the data of those that leave as soon as the change is reported as done. */
@@ -493,8 +493,8 @@ public final class SimulatedOperator {
 
     /** The wall clock of one node or of all is wrong by hours for some seconds; then it is corrected. */
     private void jumpClock() {
-        NodeId any = some(members, 1).get(0);
-        NodeId node = random.chance(0.8) ? commands.leaderOf(groups.get(0)) : any;
+        NodeId any = some(members, 1).getFirst();
+        NodeId node = random.chance(0.8) ? commands.leaderOf(groups.getFirst()) : any;
         Duration error = Duration.ofHours(random.between(1, 48) * (random.chance(0.7) ? 1 : -1));
         List<NodeId> wrong =
                 random.chance(0.5) ? members : List.of(node); // The peers bound the error of a single node.

@@ -70,17 +70,17 @@ public final class SplitInvariants {
     }
 
     CommittedGroup firstGroup() {
-        return groups.get(0);
+        return groups.getFirst();
     }
 
     /** Returns the parent of the latest split; the first group if there is none. */
     CommittedGroup parent() {
-        return groups.get(splits.isEmpty() ? 0 : splits.get(splits.size() - 1).parent());
+        return groups.get(splits.isEmpty() ? 0 : splits.getLast().parent());
     }
 
     /** Returns the group with the highest number. */
     CommittedGroup newGroup() {
-        return groups.get(groups.size() - 1);
+        return groups.getLast();
     }
 
     Stage stage() {

@@ -36,7 +36,7 @@ import org.uitto.testkit.internal.cluster.SimulatedProcess;
 /** An entity type beside {@link Cart}, with its reference model. Its one counter must survive the releases that lack the type, and all that happens to the others. */
 final class AddedType {
     /** That of a cart too, whose erasure must not affect it. */
-    static final String ENTITY_ID = CommandGenerator.ENTITY_IDS.get(0);
+    static final String ENTITY_ID = CommandGenerator.ENTITY_IDS.getFirst();
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -59,7 +59,7 @@ final class AddedType {
 
         @Override
         protected EventHandler<Total, Total> eventHandler() {
-            return (state, event) -> event;
+            return (_, event) -> event;
         }
     }
 
@@ -107,9 +107,8 @@ final class AddedType {
         byProcess.keySet().removeIf(each -> !each.isAlive());
         return byProcess.computeIfAbsent(
                 process,
-                first -> new SimulatedEntityType<>(
-                        process.raft(),
-                        Entity.of(key, context -> keepsEvents ? new Counter() : new CounterWithoutEvents())));
+                _ -> new SimulatedEntityType<>(
+                        process.raft(), Entity.of(key, _ -> keepsEvents ? new Counter() : new CounterWithoutEvents())));
     }
 
     /** Increments the counter, and checks the reply. */
@@ -172,7 +171,7 @@ final class AddedType {
                 () -> CompletionStageConverter.direct(new Events(reader.system(), reader.raft()::eventPages)
                                 .currentEventsBySlices(key, 0, EntityTypeKey.SLICES - 1, offset)
                                 .runForeach(this::onEvent, reader.system()))
-                        .thenApply(done -> true)
+                        .thenApply(_ -> true)
                         .exceptionallyCompose(
                                 failure -> !keepsEvents && StageFailures.causeOf(failure) instanceof EventsGoneException
                                         ? CompletableFuture.completedFuture(false)

@@ -173,14 +173,14 @@ final class HistoryChecker {
     /** Commands that share a key have the same id, and differ in their items. */
     Request requestOf(long id, long digest) {
         List<Request> candidates = Objects.requireNonNull(byId.get(id), "An event has no command");
-        Request last = candidates.get(candidates.size() - 1);
-        return Values.digestOf(last.action.items()) == digest ? last : candidates.get(0);
+        Request last = candidates.getLast();
+        return Values.digestOf(last.action.items()) == digest ? last : candidates.getFirst();
     }
 
     private void record(Map<String, List<Message>> messages, Message message) {
         if (!mayLackMessages(requestOf(message.id(), 0))) {
             String channel = message.sender() + " to " + message.receiver();
-            messages.computeIfAbsent(channel, first -> new ArrayList<>()).add(message);
+            messages.computeIfAbsent(channel, _ -> new ArrayList<>()).add(message);
         }
     }
 
@@ -261,7 +261,7 @@ final class HistoryChecker {
             String error = reply.getError().toString();
             requireEqual(
                     "A repeat has another reply",
-                    request.replies.get(0).getError().toString(),
+                    request.replies.getFirst().getError().toString(),
                     error,
                     request);
             boolean isCurrent = statesSince(request).stream().anyMatch(state -> error.contains("" + state.sum()));

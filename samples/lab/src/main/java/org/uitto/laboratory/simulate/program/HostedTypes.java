@@ -117,7 +117,7 @@ final class HostedTypes {
             if (type.isIn(sender.process()) && random.chance(0.3)) {
                 boolean mustSucceed = cluster.isFailureFree();
                 type.increment(sender.process())
-                        .whenComplete((total, failure) -> cluster.require(
+                        .whenComplete((_, failure) -> cluster.require(
                                 failure == null || !mustSucceed || !cluster.isFailureFree(),
                                 "A command failed",
                                 type.key.name(),
@@ -133,7 +133,7 @@ final class HostedTypes {
                 .forEach(type -> cluster.retry(
                         "The entity type " + type.key.name() + " is unavailable", () -> type.increment(sender())));
         if (cluster.setup().isShared()) {
-            var unused = records.get(RecordType.IDS.get(0));
+            var unused = records.get(RecordType.IDS.getFirst());
             cluster.retry("The sequence is unavailable", sequence::next);
         }
     }
@@ -141,7 +141,7 @@ final class HostedTypes {
     private SimulatedProcess sender() {
         return hasSharedLog
                 ? cluster.commands().process().process()
-                : cluster.processOf(cluster.setup().members().get(0)).orElseThrow();
+                : cluster.processOf(cluster.setup().members().getFirst()).orElseThrow();
     }
 
     void checkStreams() {

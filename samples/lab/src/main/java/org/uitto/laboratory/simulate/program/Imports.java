@@ -44,11 +44,11 @@ record Imports(Program program, EntityCluster cluster, ProgramRequests client, S
         }
         client.requests.addAll(requests);
 
-        return importBatch(requests, 0, 2).thenCompose(done -> importBatch(requests, 2, 4));
+        return importBatch(requests, 0, 2).thenCompose(_ -> importBatch(requests, 2, 4));
     }
 
     private CompletionStage<?> importBatch(List<Request> requests, int from, int to) {
-        String entityId = requests.get(0).entityId;
+        String entityId = requests.getFirst().entityId;
         EntityProcess operator = cluster.commands().process();
         ActorSystem<?> system = operator.process().system();
         Cart cart = new Cart(program, Release.of(system), entityId, system.ignoreRef(), () -> false, null);
@@ -60,7 +60,7 @@ record Imports(Program program, EntityCluster cluster, ProgramRequests client, S
             // The importer wraps an event of another serializer in this way.
             Object event = program.style() == Style.DURABLE_STATE
                     ? new ImportedState(state)
-                    : new EntityEvent.Happened(entityId, changes.get(0)).numbered();
+                    : new EntityEvent.Happened(entityId, changes.getFirst()).numbered();
             events.add(new OldEvent(events.size() + 1, List.of(event)));
         }
         Supplier<CompletionStage<ImportAnswer>> send = () -> operator.entities()

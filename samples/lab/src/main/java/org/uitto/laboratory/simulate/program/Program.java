@@ -115,7 +115,7 @@ record Program(Style style, StateKind state, Set<Feature> features, List<String>
         if (!features.contains(Feature.FAILING_RECEIVER)) { // Otherwise its messages would be parked.
             settings.add("uitto.messages.max-attempts = 2");
         }
-        settings.removeIf(setting -> random.chance(0.65));
+        settings.removeIf(_ -> random.chance(0.65));
         return settings;
     }
 

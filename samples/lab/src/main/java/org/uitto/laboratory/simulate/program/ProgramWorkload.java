@@ -193,7 +193,7 @@ public final class ProgramWorkload implements Workload {
 
     /** Sends commands of one kind until one has a reply. */
     private View awaitReply(EntityProcess sender, String entityId, Kind kind) {
-        return awaitReplyOr(request -> false, sender, entityId, kind).orElseThrow();
+        return awaitReplyOr(_ -> false, sender, entityId, kind).orElseThrow();
     }
 
     /** Like {@link #awaitReply}, but returns nothing as soon as a command has a refusal that will last. */
@@ -272,7 +272,7 @@ public final class ProgramWorkload implements Workload {
         return !state.items().isEmpty()
                 && client.requests.stream()
                         .anyMatch(request -> request.repliedNanos > nanos
-                                && request.action.items().contains(state.items().get(0)));
+                                && request.action.items().contains(state.items().getFirst()));
     }
 
     /** A wrong clock lets keys expire. The model cannot explain the events of a leader whose state is corrupt. */
@@ -416,7 +416,7 @@ public final class ProgramWorkload implements Workload {
             kits.checkHandlerKit();
         }
         if (program.has(Feature.FAILING_VIEW) && views.brokenIn(states).isEmpty()) {
-            Request breaking = client.breakView(operator(), client.entityIds.get(0));
+            Request breaking = client.breakView(operator(), client.entityIds.getFirst());
             world.runUntil(() -> !breaking.isInProgress(), EntityCluster.LIMIT);
             HistoryChecker.require(!breaking.isConfirmed(), "A command has broken a working view", breaking);
             cluster.count("OUTCOME: VIEW KEPT WORKING");
@@ -428,7 +428,7 @@ public final class ProgramWorkload implements Workload {
             history.models.forEach((id, model) -> {
                 RepairChecker repairs = new RepairChecker(cluster, id, model);
                 repairs.check(expected -> checkRepaired(id, expected, states));
-                if (id.equals(client.entityIds.get(0))) {
+                if (id.equals(client.entityIds.getFirst())) {
                     if (program.has(Feature.DURABLE_TIMERS)) {
                         repairs.checkTimer(expected -> checkRepaired(id, expected, states));
                     }
@@ -497,7 +497,7 @@ public final class ProgramWorkload implements Workload {
     private Optional<String> pendingWork() {
         try {
             Optional<String> pending = cluster.commands().pendingWork();
-            pending.ifPresent(work -> retryDroppedMessages());
+            pending.ifPresent(_ -> retryDroppedMessages());
             return pending;
         } catch (DetectedBug bug) {
             if (bug.kind() == DetectedBug.Kind.OTHER && retryDroppedMessages()) {

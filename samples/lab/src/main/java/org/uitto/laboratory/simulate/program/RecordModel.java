@@ -37,12 +37,12 @@ final class RecordModel {
         NavigableMap<Long, List<Change>> entries = new TreeMap<>();
         for (EventEnvelope<EntityEvent> envelope : stream) {
             if (envelope.event() instanceof EntityEvent.Happened happened) {
-                entries.computeIfAbsent(envelope.offset().index(), index -> new ArrayList<>())
+                entries.computeIfAbsent(envelope.offset().index(), _ -> new ArrayList<>())
                         .add(new Change(happened.entityId(), ((RecordBehavior.Changed<?>) happened.event()).value()));
             }
         }
         entries.forEach((index, changes) -> {
-            Optional<?> first = changes.get(0).value;
+            Optional<?> first = changes.getFirst().value;
             require(first.isPresent(), "A transaction lacks its first change of a record", changes);
             TransactionCall call = calls.get((int) ((Item) first.orElseThrow()).writer());
             require(indexes.put(call, index) == null, "A transaction has changed records twice", call);
@@ -74,7 +74,7 @@ final class RecordModel {
         Optional<Item> stored = Optional.ofNullable(records.get(step.id()));
         Optional<Item> created = Optional.of(Item.created(call.id, step.bucket()));
         Function<Optional<Item>, Boolean> store = value -> {
-            records.compute(step.id(), (id, old) -> value.orElse(null));
+            records.compute(step.id(), (_, _) -> value.orElse(null));
             return changes.add(new Change(step.id(), value));
         };
         return switch (step.method()) {

@@ -89,7 +89,7 @@ final class RecordType {
         byProcess.keySet().removeIf(each -> !each.isAlive());
         return byProcess.computeIfAbsent(
                 process,
-                first -> new SimulatedEntityType<>(
+                _ -> new SimulatedEntityType<>(
                         process.raft(), Entity.of(KEY, Behavior::new).withViews(viewOf(Release.of(process.system())))));
     }
 
@@ -155,7 +155,7 @@ final class RecordType {
         return cluster.retry(
                 "A procedure that streams keeps failing",
                 () -> Transactions.simulated(
-                                cluster.commands().process().process().raft(), (future, limit) -> {})
+                                cluster.commands().process().process().raft(), (_, _) -> {})
                         .withTimeout(TIMEOUT)
                         .read(new StreamAll()));
     }

@@ -176,7 +176,7 @@ final class Rollouts {
         boolean mayRollBack = !program.has(Operation.UPGRADE) || !(removes || fills);
         boolean isCanary = mayRollBack && chooses(0.2, ReleasePlan.FILLED_CANARY, ReleasePlan.DURABLE_CANARY);
         List<NodeId> updated =
-                isCanary ? List.of(Draws.any(random, membersOf(commands.groups().get(0)))) : machines;
+                isCanary ? List.of(Draws.any(random, membersOf(commands.groups().getFirst()))) : machines;
         deploy(next, updated);
         types.checkService();
         if (isCanary || (mayRollBack && chooses(0.3, ReleasePlan.REMOVAL, ReleasePlan.UNUSED_FIELD))) {

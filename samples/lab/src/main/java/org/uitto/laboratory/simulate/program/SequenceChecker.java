@@ -25,8 +25,7 @@ final class SequenceChecker {
 
     SimulatedEntityType<?> on(SimulatedProcess process) {
         byProcess.keySet().removeIf(each -> !each.isAlive());
-        return byProcess.computeIfAbsent(
-                process, first -> new SimulatedEntityType<>(process.raft(), Sequence.entity()));
+        return byProcess.computeIfAbsent(process, _ -> new SimulatedEntityType<>(process.raft(), Sequence.entity()));
     }
 
     /** Forgets the numbers, because a cluster without data starts at 1 again. */

@@ -71,7 +71,7 @@ final class SharedLogRollouts {
         cluster.awaitOperations();
         boolean isEverywhere = random.chance(0.3);
         List<NodeId> nodes = cluster.nodes().stream()
-                .filter(node -> isEverywhere || random.chance(0.5))
+                .filter(_ -> isEverywhere || random.chance(0.5))
                 .toList();
         cluster.count("RELEASE: TYPE WITHHELD");
         types.withholdCart(nodes, () -> {

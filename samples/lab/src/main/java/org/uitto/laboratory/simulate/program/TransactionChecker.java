@@ -91,7 +91,7 @@ final class TransactionChecker {
                 .toList();
         Long recordIndex = records.indexes.get(call);
         if (!own.isEmpty() || recordIndex != null) {
-            long logIndex = recordIndex != null ? recordIndex : logIndexOf(own.get(0));
+            long logIndex = recordIndex != null ? recordIndex : logIndexOf(own.getFirst());
             checkAtomicity(call, own, logIndex);
             checkReads(call, momentsBefore(call, own, logIndex), mayBeUndone);
             count(call, call.form());
@@ -157,7 +157,7 @@ final class TransactionChecker {
         if (own.isEmpty()) {
             return;
         }
-        long index = own.get(0).index();
+        long index = own.getFirst().index();
         require(
                 own.stream().allMatch(offset -> offset.index() == index && logIndexOf(offset) == logIndex)
                         && own.equals(own.stream().sorted().toList()),
@@ -169,7 +169,7 @@ final class TransactionChecker {
                         .allMatch(other -> other.getValue().index() != index || call.writes.contains(other.getKey())),
                 "Another command is inside a transaction",
                 call);
-        int group = groupOf(own.get(0));
+        int group = groupOf(own.getFirst());
         require(cluster.groupOf(group).equals(cluster.groupOf(0)), "A transaction took effect outside the log", call);
         if (group > 0) {
             count(call, "AFTER A MOVE");
@@ -178,7 +178,7 @@ final class TransactionChecker {
 
     /** Returns the model just before the entry of a transaction. After a move, only a write to a cart shows that place among the carts' events. */
     private List<Moment> momentsBefore(TransactionCall call, List<EventOffset> own, long logIndex) {
-        long index = own.isEmpty() ? logIndex : own.get(0).index();
+        long index = own.isEmpty() ? logIndex : own.getFirst().index();
         boolean isPlaceKnown = !own.isEmpty() || !isMoved;
         require(
                 (!isPlaceKnown || index > firstIndexOf(call)) && logIndex > firstRecordIndexOf(call),
@@ -251,8 +251,8 @@ final class TransactionChecker {
             return;
         }
         List<Observation> candidates = !call.results.isEmpty() && !mayBeUndone
-                ? List.of(call.observations.get((Integer) call.results.get(0)))
-                : call.isAborting && call.failures.get(0) instanceof TransactionRequests.Aborted aborted
+                ? List.of(call.observations.get((Integer) call.results.getFirst()))
+                : call.isAborting && call.failures.getFirst() instanceof TransactionRequests.Aborted aborted
                         ? List.of(call.observations.get(aborted.observation))
                         : call.observations;
         List<Observation> withStates = candidates.stream()

@@ -215,14 +215,14 @@ final class TransactionRequests {
         call.isProcedure = isProcedure;
         call.hasKey = client.usesKeys && random.chance(0.3);
         if (isRun) {
-            client.entityIds.stream().filter(id -> random.chance(0.6)).forEach(call.reads::add);
+            client.entityIds.stream().filter(_ -> random.chance(0.6)).forEach(call.reads::add);
             List<CartView> views = CartView.of(
                             program, Release.of(sender.process().system()))
                     .stream()
                     .filter(view -> view != CartView.FAILING)
                     .toList();
             if (!views.isEmpty() && random.chance(0.6)) {
-                call.reads.removeIf(id -> random.chance(0.7)); // They would find most conflicts of the query.
+                call.reads.removeIf(_ -> random.chance(0.7)); // They would find most conflicts of the query.
                 call.query = new Query(
                         Draws.any(random, views), random.below(3), random.chance(0.3) ? 1 : ViewQuery.MAX_PAGE_ROWS);
             }
@@ -307,7 +307,7 @@ final class TransactionRequests {
     }
 
     private void block(CompletableFuture<?> future, Duration limit) {
-        CompletableFuture<Boolean> ended = future.handle((result, failure) -> true);
+        CompletableFuture<Boolean> ended = future.handle((_, _) -> true);
         world.after(limit, () -> ended.complete(false));
         TransactionScope outer = TransactionScope.OUTSIDE.enter(); // Other senders use this thread meanwhile.
         try {
@@ -503,13 +503,13 @@ final class TransactionRequests {
             call.results.add(Objects.requireNonNull(result));
             call.writes.forEach(write -> write.onReply(caller, world.nowNanos()));
             if (!call.isRun) {
-                call.writes.get(call.writes.size() - 1).replies.add((StatusReply<View>) result);
+                call.writes.getLast().replies.add((StatusReply<View>) result);
             }
             if (!call.hasKey && !call.isProcedure) { // A repeat and a procedure have only the result.
                 for (int i = 0; i < call.writes.size(); i++) {
-                    call.writes.get(i).replies.add(own.get(0).ofCarts.get(i).get());
+                    call.writes.get(i).replies.add(own.getFirst().ofCarts.get(i).get());
                 }
-                own.get(0).checksOfCounters.forEach(Runnable::run);
+                own.getFirst().checksOfCounters.forEach(Runnable::run);
             }
         }
         if (call.isDelayed && call.callCount == 1) {

@@ -140,7 +140,7 @@ final class UniqueChecker {
     }
 
     private CompletionStage<Optional<String>> lookUp(EntityProcess process, long seat) {
-        Unique<State> constraint = constraintsOf(process).get(0);
+        Unique<State> constraint = constraintsOf(process).getFirst();
         return process.entities()
                 .constraints()
                 .lookup(constraint, keyOfSeat(Release.of(process.process().system()), seat), TIMEOUT);

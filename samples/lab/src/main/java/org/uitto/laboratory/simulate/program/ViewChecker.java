@@ -186,7 +186,7 @@ final class ViewChecker {
                     : query.bucket == ANY_BUCKET ? all : all.prefix(query.bucket);
             List<Row> rows = new ArrayList<>();
             return readAll(query, query.isDescending ? selected.descending() : selected, rows)
-                    .thenCompose(done -> selected.count(TIMEOUT))
+                    .thenCompose(_ -> selected.count(TIMEOUT))
                     .thenApply(count -> new Result(rows, count, skipped));
         });
     }
@@ -200,7 +200,7 @@ final class ViewChecker {
             CompletionStage<Boolean> read = CompletableFuture.completedFuture(true);
             for (Object bucket : buckets) {
                 read = read.thenCompose(
-                        done -> readPages(selected.from(bucket).to(bucket), query.pageSize, Optional.empty(), rows));
+                        _ -> readPages(selected.from(bucket).to(bucket), query.pageSize, Optional.empty(), rows));
             }
             return read;
         });
@@ -242,7 +242,7 @@ final class ViewChecker {
                 requireEqual("A view is wrong", new Result(expected, expected.size(), broken), result, query);
                 if (!broken.isEmpty()) {
                     require(
-                            cluster.join(run(operator, query, false).handle((rows, failure) -> failure != null)),
+                            cluster.join(run(operator, query, false).handle((_, failure) -> failure != null)),
                             "A result is partial without skipFailed",
                             query);
                     cluster.count("OUTCOME: ENTITY SKIPPED");
@@ -251,7 +251,7 @@ final class ViewChecker {
                 }
             }
         }
-        String group = cluster.commands().groups().get(0);
+        String group = cluster.commands().groups().getFirst();
         Predicate<ViewStatus> isExpected = view -> view.problem().isEmpty()
                 || (view.name().equals(CartView.FAILING.view.name())
                         && !brokenIn(states).isEmpty());
@@ -365,7 +365,7 @@ final class ViewChecker {
         boolean isRight = answer.query.pageSize == ViewQuery.MAX_PAGE_ROWS
                 ? candidates.contains(rows)
                 : rows.stream().allMatch(row -> candidates.stream().anyMatch(state -> state.contains(row)))
-                        && candidates.get(0).stream().allMatch(row -> {
+                        && candidates.getFirst().stream().allMatch(row -> {
                             var counts = candidates.stream()
                                     .mapToLong(state -> countOf(row, state))
                                     .summaryStatistics();

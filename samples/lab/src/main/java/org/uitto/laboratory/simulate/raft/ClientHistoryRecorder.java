@@ -32,7 +32,7 @@ public final class ClientHistoryRecorder {
         List<String> lines = new ArrayList<>();
         Map<Outcome, Integer> counts = new EnumMap<>(Outcome.class);
         for (Operation<Input, String> operation : recorded.operations()) {
-            int client = numbers.computeIfAbsent(operation.client(), missing -> numbers.size() + 1);
+            int client = numbers.computeIfAbsent(operation.client(), _ -> numbers.size() + 1);
             lines.add(ClientHistory.line(client, operation));
             counts.merge(operation.outcome(), 1, Integer::sum);
         }
@@ -56,8 +56,7 @@ public final class ClientHistoryRecorder {
         for (int pool = 0; pool < KEY_POOLS; pool++) {
             KeyPool shared = new KeyPool(nextKey);
             IntStream.range(0, CLIENTS_PER_POOL)
-                    .forEach(
-                            client -> clients.add(incarnation -> new Workload(shared.keys(), weights, maxPauseMillis)));
+                    .forEach(_ -> clients.add(_ -> new Workload(shared.keys(), weights, maxPauseMillis)));
         }
         return clients;
     }

@@ -183,7 +183,7 @@ public final class RaftRun {
     /** The other clients have machines of their own, so they never ask a follower for the read index. */
     private void startReader(NodeId node) {
         String name = node + "-reader" + ++readerCount;
-        Workload first = swarm.workloads().get(0).apply(0);
+        Workload first = swarm.workloads().getFirst().apply(0);
         // Long pauses let the group quiesce.
         Workload reads = new Workload(
                 first.keys().subList(0, 1),
@@ -197,7 +197,7 @@ public final class RaftRun {
                                 name,
                                 proxy,
                                 history,
-                                generation -> reads,
+                                _ -> reads,
                                 () -> areClientsRunning && isAlive.getAsBoolean())
                         .readingByReadIndex()
                         .next());

@@ -55,7 +55,7 @@ public final class RandomPlan {
     }
 
     private NavigableMap<Integer, Long> turnsOf(int client) {
-        return keptTurns.computeIfAbsent(client, first -> new TreeMap<>());
+        return keptTurns.computeIfAbsent(client, _ -> new TreeMap<>());
     }
 
     public World world() {

@@ -120,7 +120,7 @@ public record RunSetup(
             all.add(new Workload(keys(0, 2), Workload.ONLY_READS, 30));
         }
         return all.stream()
-                .map(workload -> (IntFunction<Workload>) generation -> workload)
+                .map(workload -> (IntFunction<Workload>) _ -> workload)
                 .toList();
     }
 

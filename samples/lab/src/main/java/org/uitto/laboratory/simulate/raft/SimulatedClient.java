@@ -199,7 +199,7 @@ public final class SimulatedClient {
 
     /** A read after a token must not return a value that this client knew to be overwritten before it got the token. */
     private void readAfterToken(RegisterModel.Get get) {
-        this.<ReadToken>send(ProxyInput.GetToken::new, (token, failure) -> {
+        this.<ReadToken>send(ProxyInput.GetToken::new, (token, _) -> {
             if (token == null) {
                 scheduleNext();
             } else {
@@ -218,7 +218,7 @@ public final class SimulatedClient {
     }
 
     private void readNoOlder(RegisterModel.Get get, Consistency consistency, long knownAtNanos) {
-        this.<String>send(replyTo -> read(consistency, get, replyTo), (result, failure) -> {
+        this.<String>send(replyTo -> read(consistency, get, replyTo), (result, _) -> {
             Long overwrittenAtNanos = result == null ? null : overwritten.get(get.key() + " " + result);
             if (overwrittenAtNanos != null && overwrittenAtNanos < knownAtNanos) {
                 world.fail(new AssertionError(name + " read the stale value " + result + " of " + get.key() + " with "

@@ -70,7 +70,7 @@ final class ScaleOperator implements Balancing.Access {
         BalancePlan last = BalanceRun.execute(
                 plan(balancing.plan(goal, REPLY_TIMEOUT)),
                 () -> plan(balancing.planAgain(goal, REPLY_TIMEOUT)),
-                (move, number, count) -> execute(move),
+                (move, _, _) -> execute(move),
                 platform::nanoTime);
         run.require(
                 last.obstacle().isEmpty()
@@ -134,7 +134,7 @@ final class ScaleOperator implements Balancing.Access {
             statusRequestCount += run.groups().size();
             return new NodeAnswer(
                     run.groups().stream()
-                            .map(group -> running.computeIfAbsent(group, omitted -> statusOfOmitted(node, group)))
+                            .map(group -> running.computeIfAbsent(group, _ -> statusOfOmitted(node, group)))
                             .toList(),
                     reply.unresponsive());
         });

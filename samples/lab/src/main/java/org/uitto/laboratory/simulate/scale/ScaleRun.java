@@ -150,8 +150,8 @@ public final class ScaleRun {
 
         Rebalancing afterAdding = balance(BalanceGoal.ALL_GROUPS.with(added, SimulatedCluster.addressOf(added)));
         awaitQuiescence();
-        Failover failover = lose(nodes.get(0));
-        Rebalancing afterLoss = balance(BalanceGoal.ALL_GROUPS.without(nodes.get(0)));
+        Failover failover = lose(nodes.getFirst());
+        Rebalancing afterLoss = balance(BalanceGoal.ALL_GROUPS.without(nodes.getFirst()));
         awaitQuiescence();
         return new Report(
                 Math.round(idle.getAverage()),

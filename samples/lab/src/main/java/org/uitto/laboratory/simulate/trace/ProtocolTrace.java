@@ -35,7 +35,7 @@ final class ProtocolTrace {
 
     /** Returns the observer of {@code node}, for all of its incarnations. */
     TracedNode of(NodeId node) {
-        return nodes.computeIfAbsent(node, missing -> new TracedNode(this, number(node)));
+        return nodes.computeIfAbsent(node, _ -> new TracedNode(this, number(node)));
     }
 
     List<TraceEvent> events() {
@@ -67,7 +67,7 @@ final class ProtocolTrace {
 
     /** Records that {@code message} was sent as {@code traced}. */
     void sent(PeerMessage message, TraceMessage traced) {
-        inFlight.computeIfAbsent(message, missing -> new HashMap<>()).put(traced.to(), traced);
+        inFlight.computeIfAbsent(message, _ -> new HashMap<>()).put(traced.to(), traced);
     }
 
     /** Returns the traced form in which {@code message} was sent to {@code node}; null if it is not traced. */

@@ -43,7 +43,7 @@ public final class ProtocolTraceRecorder {
     private final SeededRandom random;
     private final ProtocolTrace trace;
     private final int maxEvents;
-    private NodeId latestLeader = NODES.get(0);
+    private NodeId latestLeader = NODES.getFirst();
     private long leaderCount;
 
     private ProtocolTraceRecorder(long seed, int maxEvents, InjectedBug bug) {
@@ -123,13 +123,7 @@ public final class ProtocolTraceRecorder {
         cluster.startClient(
                 new NodeId(name),
                 proxy -> new SimulatedClient(
-                                world,
-                                system.system(),
-                                name,
-                                proxy,
-                                history,
-                                incarnation -> workload,
-                                () -> !trace.isFull())
+                                world, system.system(), name, proxy, history, _ -> workload, () -> !trace.isFull())
                         .next());
     }
 

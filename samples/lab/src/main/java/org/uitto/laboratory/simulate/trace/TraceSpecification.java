@@ -37,7 +37,8 @@ final class TraceSpecification {
         if (trace.isEmpty()) {
             return;
         }
-        TraceSpecification specification = new TraceSpecification(trace.get(0).voters());
+        TraceSpecification specification =
+                new TraceSpecification(trace.getFirst().voters());
         for (int i = 0; i < trace.size(); i++) {
             try {
                 specification.step(trace.get(i));

@@ -46,8 +46,7 @@ class CommandOrderSimulationTest {
     static ReplicatedTestKit<EntityCommand<Command>, ?, ?> entities() {
         return configured(ReplicatedTestKit.in(
                         "chains",
-                        system -> Entity.of(HashChain.KEY, context -> new HashChain())
-                                .hostBehavior(system)))
+                        system -> Entity.of(HashChain.KEY, _ -> new HashChain()).hostBehavior(system)))
                 .commands(
                         COMMANDS_EACH,
                         (random, replyTo) ->
@@ -74,7 +73,7 @@ class CommandOrderSimulationTest {
                 kit,
                 Models.sequential(CommandInvariants::entityOf),
                 unlimited,
-                progress -> {});
+                _ -> {});
 
         result.violation().ifPresent(violation -> fail(violation.failure()));
         assertEquals(count, result.seedCount());
@@ -136,8 +135,8 @@ class CommandOrderSimulationTest {
     void noCommandFailsWhenTheLeaderChanges() {
         AtomicInteger runCount = new AtomicInteger();
 
-        TestKitReport report = afterLostReplies(
-                (run, leader) -> List.<Consumer<NodeId>>of(run::crash, run::pause, run::isolate, node -> {
+        TestKitReport report =
+                afterLostReplies((run, leader) -> List.<Consumer<NodeId>>of(run::crash, run::pause, run::isolate, _ -> {
                             run.heal();
                             run.handOver();
                         })
@@ -163,7 +162,7 @@ class CommandOrderSimulationTest {
     @Tag("thorough")
     @Test
     void repliesKeepTheirOrderWhenAClientBecomesReachableAgain() {
-        TestKitReport report = afterLostReplies((run, leader) -> {
+        TestKitReport report = afterLostReplies((run, _) -> {
             run.runFor(Duration.ofMillis(2_400));
             run.heal();
         });

@@ -67,7 +67,7 @@ class SplitSimulationTest {
                                 seed,
                                 List.of(Operation.REBUILD, Operation.SPLIT, Operation.ERASE, Operation.REBUILD),
                                 0,
-                                operator -> {})
+                                _ -> {})
                         .faults()
                         .getOrDefault("OUTCOME: REBUILT", 0))
                 .sum();

@@ -21,7 +21,7 @@ class ProgramRequestsTest {
         World world = World.ofSeed(1);
         ClusterSetup setup = ClusterSetup.drawn(world.random("setup"), List.of(), 0, 0, true, ProtocolVersion.PRESENT);
         EntityCluster cluster = ProgramWorkload.cluster(world, setup, null);
-        ClusterSimulation.run(cluster, operator -> {}); // Only deletes the temporary folder.
+        ClusterSimulation.run(cluster, _ -> {}); // Only deletes the temporary folder.
         ProgramRequests client = new ProgramRequests(Program.generate(world.random("requests"), List.of()), cluster);
         EntityProcess sender = cluster.startClient(cluster.nodes());
         for (int i = 0; i < 50; i++) { // Some are sent as reads, and the others as commands.

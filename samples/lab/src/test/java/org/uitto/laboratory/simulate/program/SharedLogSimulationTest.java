@@ -115,7 +115,7 @@ class SharedLogSimulationTest {
     void aTypeThatStartsAfterTheSnapshotOfARolloutIsConverted() {
         assertChoices(
                 ClusterPreset.SHARED_PROGRAMS
-                        .run(20, List.of(Operation.UPDATE), 0, operator -> {})
+                        .run(20, List.of(Operation.UPDATE), 0, _ -> {})
                         .faults()
                         .keySet(),
                 "RELEASE: LATE INIT");

@@ -142,7 +142,7 @@ final class BitCommands {
         boolean isOr = call.is(1, "OR");
         for (int i = 0; i < result.length; i++) {
             call.budget().step(sources.size());
-            int combined = byteAt(sources.get(0), i);
+            int combined = byteAt(sources.getFirst(), i);
             for (int source = 1; source < sources.size(); source++) {
                 int next = byteAt(sources.get(source), i);
                 combined = isAnd ? combined & next : isOr ? combined | next : combined ^ next;

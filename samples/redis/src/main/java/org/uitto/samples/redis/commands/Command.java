@@ -100,7 +100,7 @@ public record Command(String name, int arity, Set<Flag> flags, int firstKey, int
             return IntStream.range(2, last)
                     .filter(i -> arguments.get(i).is("STORE"))
                     .mapToObj(i -> arguments.get(i + 1))
-                    .reduce((earlier, later) -> later) // The last STORE wins.
+                    .reduce((_, later) -> later) // The last STORE wins.
                     .stream()
                     .toList();
         }

@@ -63,7 +63,7 @@ public final class CommandTable {
 
     /** Adds a container command, initially with only its {@code HELP} subcommand. */
     public void addContainer(String name, String flags, int key) {
-        Command.Body help = call -> help(name);
+        Command.Body help = _ -> help(name);
         add(name, -2, flags, key, key, key == 0 ? 0 : 1, help);
         addSubcommand(name, "help", 2, help);
     }
@@ -146,7 +146,7 @@ public final class CommandTable {
             beginning.append('\'').append(shown(arguments.get(i))).append("' ");
         }
         return new RedisError(
-                "ERR unknown command '" + shown(arguments.get(0)) + "', with args beginning with: " + beginning);
+                "ERR unknown command '" + shown(arguments.getFirst()) + "', with args beginning with: " + beginning);
     }
 
     private static String shown(Bytes argument) {

@@ -17,7 +17,7 @@ final class DumpReader {
 
     /** Creates a reader. Its methods throw {@link java.nio.BufferUnderflowException} on truncated input. */
     DumpReader(Bytes bytes) {
-        this(bytes, length -> {});
+        this(bytes, _ -> {});
     }
 
     /** @param onAllocate gets the estimated size of each string before it is allocated */

@@ -138,7 +138,7 @@ public final class ExecutionContext {
         run(change.number, change.hasWaited, change.arguments);
         if (state == before) {
             throw new IllegalStateException(
-                    "Replay of " + change.arguments.get(0)
+                    "Replay of " + change.arguments.getFirst()
                             + " changed nothing, but it changed the state on the leader. Check whether this node runs an older version.");
         }
     }

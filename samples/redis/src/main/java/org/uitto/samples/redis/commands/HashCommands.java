@@ -39,8 +39,8 @@ final class HashCommands {
             return Reply.of(value == null ? 0 : value.length());
         });
         all.add("hexists", 3, "readonly fast", call -> Reply.of(value(call, call.arg(2)) == null ? 0 : 1));
-        all.add("hkeys", 2, "readonly", call -> Reply.array(list(call, (name, value) -> List.of(Reply.of(name)))));
-        all.add("hvals", 2, "readonly", call -> Reply.array(list(call, (name, value) -> List.of(Reply.of(value)))));
+        all.add("hkeys", 2, "readonly", call -> Reply.array(list(call, (name, _) -> List.of(Reply.of(name)))));
+        all.add("hvals", 2, "readonly", call -> Reply.array(list(call, (_, value) -> List.of(Reply.of(value)))));
         all.add(
                 "hgetall",
                 2,

@@ -43,7 +43,7 @@ public final class InternalCommands {
         all.addUnkeyed(PUBLISH_COUNTED.toString(), 4, "pubsub", InternalCommands::publishAndCount);
         SubscriptionRegistry.addTo(all);
         all.addUnkeyed(SET.toString(), -4, "admin", InternalCommands::configSet);
-        all.addUnkeyed(EXPIRE.get(0).toString(), 1, "write", InternalCommands::removeExpired);
+        all.addUnkeyed(EXPIRE.getFirst().toString(), 1, "write", InternalCommands::removeExpired);
         all.addUnkeyed(FIXED_REPLY.toString(), 2, "noscript", call -> new Reply.Encoded(call.arg(1)));
         all.addUnkeyed(GROUPS.toString(), 2, "write", InternalCommands::groups);
         all.addUnkeyed(SCRIPT.toString(), -2, "noscript", InternalCommands::changeScripts);
@@ -61,7 +61,7 @@ public final class InternalCommands {
 
     /** Returns whether a command changes only the script cache. Release 0.2 does not know such commands. */
     public static boolean changesScripts(List<Bytes> arguments) {
-        return arguments.get(0).equals(SCRIPT);
+        return arguments.getFirst().equals(SCRIPT);
     }
 
     private static Reply changeScripts(CommandInvocation call) {

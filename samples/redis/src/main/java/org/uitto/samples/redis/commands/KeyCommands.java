@@ -49,8 +49,8 @@ final class KeyCommands {
         all.addContainer("object", "readonly", 2);
         describe(all, "encoding", entry -> Reply.of(entry.value().encoding()));
         describe(all, "refcount", entry -> Reply.of(isShared(entry.value()) ? Integer.MAX_VALUE : 1));
-        describe(all, "idletime", entry -> Reply.ZERO);
-        describe(all, "freq", entry -> {
+        describe(all, "idletime", _ -> Reply.ZERO);
+        describe(all, "freq", _ -> {
             throw new RedisError(
                     "ERR An LFU maxmemory policy is not selected, access frequency not tracked. Please note that when"
                             + " switching between policies at runtime LRU and LFU data will take some time to adjust.");

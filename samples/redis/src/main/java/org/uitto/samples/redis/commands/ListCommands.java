@@ -177,7 +177,7 @@ final class ListCommands {
                 .skip(skipped)
                 .map(position -> Reply.of(position))
                 .toList();
-        return count >= 0 ? Reply.array(found) : found.isEmpty() ? Reply.NULL : found.get(0);
+        return count >= 0 ? Reply.array(found) : found.isEmpty() ? Reply.NULL : found.getFirst();
     }
 
     private static long notNegative(CommandInvocation call, int option) {

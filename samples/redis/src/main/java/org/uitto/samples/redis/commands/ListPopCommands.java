@@ -23,7 +23,7 @@ final class ListPopCommands {
                 for (Bytes key : keys) {
                     List<Bytes> popped = pop(call, key, isFromEnd, 1);
                     if (popped != null) {
-                        return Reply.array(Reply.of(key), Reply.of(popped.get(0)));
+                        return Reply.array(Reply.of(key), Reply.of(popped.getFirst()));
                     }
                 }
                 return call.waitFor(keys, timeout, Reply.NULL_ARRAY);
@@ -68,7 +68,7 @@ final class ListPopCommands {
         if (popped == null) {
             return isSingle ? Reply.NULL : Reply.NULL_ARRAY;
         }
-        return isSingle ? Reply.of(popped.get(0)) : Reply.bulks(popped);
+        return isSingle ? Reply.of(popped.getFirst()) : Reply.bulks(popped);
     }
 
     private static Reply popFirst(CommandInvocation call, int at) {
@@ -101,8 +101,8 @@ final class ListPopCommands {
         if (popped == null) {
             return Reply.NULL;
         }
-        call.put(call.arg(2), (to == null ? RedisList.NONE : to).plus(isToEnd, popped.get(0)));
-        return Reply.of(popped.get(0));
+        call.put(call.arg(2), (to == null ? RedisList.NONE : to).plus(isToEnd, popped.getFirst()));
+        return Reply.of(popped.getFirst());
     }
 
     @SuppressWarnings("ReferenceEquality") // The constant replies are single instances.

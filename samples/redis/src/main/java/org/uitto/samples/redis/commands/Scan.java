@@ -54,7 +54,7 @@ public final class Scan {
     public static long cursor(Bytes text) {
         try {
             return Long.parseUnsignedLong(text.toString());
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             throw new RedisError("ERR invalid cursor");
         }
     }

@@ -49,12 +49,12 @@ final class SetCommands {
                 "srandmember",
                 -2,
                 "readonly",
-                call -> RandomElements.reply(call, members(call).all(), "", isThere -> Reply.ONE));
+                call -> RandomElements.reply(call, members(call).all(), "", _ -> Reply.ONE));
         all.add(
                 "sscan",
                 -3,
                 "readonly",
-                call -> new Scan(call, 2).of(members(call).all(), (member, isThere) -> List.of(Reply.of(member))));
+                call -> new Scan(call, 2).of(members(call).all(), (member, _) -> List.of(Reply.of(member))));
         all.addUnkeyed("sintercard", -3, "readonly movablekeys", SetCommands::countCommon);
         add(all, "sunion", SetOperation.UNION);
         add(all, "sinter", SetOperation.INTERSECTION);
@@ -154,7 +154,7 @@ final class SetCommands {
         if (call.count() == 3) {
             return toReply(popped);
         }
-        return popped.isEmpty() ? Reply.NULL : Reply.of(popped.get(0));
+        return popped.isEmpty() ? Reply.NULL : Reply.of(popped.getFirst());
     }
 
     private static RedisSet join(CommandInvocation call, SetOperation operation, List<Bytes> keys) {
@@ -162,7 +162,7 @@ final class SetCommands {
         for (Bytes key : keys) {
             sets.add(members(call, key));
         }
-        RedisSet first = sets.remove(0);
+        RedisSet first = sets.removeFirst();
         Set<Bytes> joined = new HashSet<>();
         if (operation == SetOperation.INTERSECTION) {
             joined.addAll(common(call, first, sets, Long.MAX_VALUE));
@@ -184,7 +184,7 @@ final class SetCommands {
         List<RedisSet> sets = new ArrayList<>(others);
         sets.add(first);
         sets.sort(Comparator.comparingInt(RedisSet::size));
-        return sets.remove(0).listed().stream()
+        return sets.removeFirst().listed().stream()
                 .filter(member -> sets.stream().allMatch(each -> {
                     call.budget().step(1L + member.length());
                     return each.contains(member);
@@ -211,7 +211,7 @@ final class SetCommands {
         for (Bytes key : call.args().subList(2, optionsAt)) {
             sets.add(members(call, key));
         }
-        return Reply.of(common(call, sets.remove(0), sets, limit == 0 ? Long.MAX_VALUE : limit)
+        return Reply.of(common(call, sets.removeFirst(), sets, limit == 0 ? Long.MAX_VALUE : limit)
                 .size());
     }
 }

@@ -78,7 +78,7 @@ final class SortedSetOperations {
         }
         Map<Bytes, OrderStatisticTree<Bytes, Double>> byKey = new HashMap<>(); // A repeated set is converted once.
         for (Bytes key : call.countedKeys(at)) {
-            inputs.add(byKey.computeIfAbsent(key, missing -> input(call.entry(key))));
+            inputs.add(byKey.computeIfAbsent(key, _ -> input(call.entry(key))));
             weights.add(1.0);
         }
         for (int i = at + 1 + inputs.size(); i < call.count(); i++) {
@@ -151,7 +151,7 @@ final class SortedSetOperations {
             return RedisSortedSet.of(joined, call::setting);
         }
         OrderStatisticTree<Bytes, Double> fewest = operation == SetOperation.DIFF
-                ? inputs.get(0)
+                ? inputs.getFirst()
                 : inputs.stream()
                         .min(Comparator.comparingInt(OrderStatisticTree::size))
                         .orElseThrow();

@@ -25,7 +25,7 @@ final class SortedSetPopCommands {
                 for (Bytes key : keys) {
                     List<Scored> popped = pop(call, key, isMax, 1);
                     if (!popped.isEmpty()) {
-                        Scored only = popped.get(0);
+                        Scored only = popped.getFirst();
                         return Reply.array(Reply.of(key), Reply.of(only.member()), Reply.of(only.score()));
                     }
                 }

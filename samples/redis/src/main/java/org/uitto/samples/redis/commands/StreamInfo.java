@@ -126,7 +126,7 @@ final class StreamInfo {
     }
 
     private static Reply only(List<Entry> entries) {
-        return entries.isEmpty() ? Reply.NULL : entries.get(0).reply();
+        return entries.isEmpty() ? Reply.NULL : entries.getFirst().reply();
     }
 
     private static Reply inFull(Bytes name, Stream stream, ConsumerGroup group, long max) {

@@ -85,7 +85,7 @@ public final class Numbers {
         try {
             Double.parseDouble(text.toString());
             return true;
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return false;
         }
     }
@@ -125,7 +125,7 @@ public final class Numbers {
         BigDecimal decimal;
         try {
             decimal = new BigDecimal(text.toString());
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             throw RedisError.notFloat();
         }
         if (Math.abs((long) decimal.precision() - decimal.scale()) > MAX_EXPONENT) {

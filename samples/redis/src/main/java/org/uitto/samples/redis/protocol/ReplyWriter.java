@@ -36,7 +36,7 @@ public final class ReplyWriter {
         ReplyWriter writer = new ReplyWriter((int) Math.min(estimateBytes(reply), 64 * 1024));
         writer.append(reply, isResp3);
         List<byte[]> all = writer.finish();
-        return Bytes.wrap(all.size() == 1 ? all.get(0) : concat(all.toArray(byte[][]::new)));
+        return Bytes.wrap(all.size() == 1 ? all.getFirst() : concat(all.toArray(byte[][]::new)));
     }
 
     /** Returns the approximate size of the encoded reply, without encoding it. */

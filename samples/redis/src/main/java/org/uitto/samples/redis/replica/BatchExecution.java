@@ -101,7 +101,7 @@ final class BatchExecution {
     }
 
     private Reply run(Request request) {
-        List<Bytes> arguments = request.commands().get(0);
+        List<Bytes> arguments = request.commands().getFirst();
         if (request.hasWaited()) {
             return context.retry(request.database(), arguments);
         }
@@ -111,7 +111,7 @@ final class BatchExecution {
     }
 
     private boolean needsMemory(List<Bytes> arguments) {
-        Command command = context.commands().find(arguments.get(0));
+        Command command = context.commands().find(arguments.getFirst());
         return command != null && command.has(Command.Flag.DENYOOM);
     }
 
@@ -130,7 +130,7 @@ final class BatchExecution {
 
     /** Returns the versions of the keys, 8 bytes each. */
     private Reply watch(Request request) {
-        List<Bytes> keys = request.commands().get(0);
+        List<Bytes> keys = request.commands().getFirst();
         ByteBuffer versions = ByteBuffer.allocate(keys.size() * Long.BYTES);
         for (Bytes key : keys) {
             versions.putLong(leader.watched.watch(new DatabaseKey(request.database(), key), context.state())
@@ -166,7 +166,7 @@ final class BatchExecution {
         }
         leader.waiters.add(request.number(), waiting);
         return new RequestResult(
-                null, timeoutMillis, waiting.again().equals(request.commands().get(0)) ? null : blocked, 0);
+                null, timeoutMillis, waiting.again().equals(request.commands().getFirst()) ? null : blocked, 0);
     }
 
     /** Serves the blocked requests whose keys have just changed. */

@@ -44,7 +44,7 @@ public final class BlockedRequestQueue<W> {
         arrivals.putIfAbsent(waiter, arrivalCount++);
         blocked.keys()
                 .forEach(key -> byKey.computeIfAbsent(
-                                new DatabaseKey(blocked.database(), key), k -> new LinkedHashSet<>())
+                                new DatabaseKey(blocked.database(), key), _ -> new LinkedHashSet<>())
                         .add(waiter));
     }
 
@@ -56,7 +56,7 @@ public final class BlockedRequestQueue<W> {
             for (Bytes key : blocked.keys()) {
                 byKey.computeIfPresent(
                         new DatabaseKey(blocked.database(), key),
-                        (k, all) -> all.remove(waiter) && all.isEmpty() ? null : all);
+                        (_, all) -> all.remove(waiter) && all.isEmpty() ? null : all);
             }
         }
         return blocked;
@@ -86,7 +86,7 @@ public final class BlockedRequestQueue<W> {
 
     /** Returns whether a blocking command reads streams. It must then also be retried when its key is deleted. */
     public static boolean readsStream(List<Bytes> command) {
-        return command.get(0).at(0) == 'x' || command.get(0).at(0) == 'X';
+        return command.getFirst().at(0) == 'x' || command.getFirst().at(0) == 'X';
     }
 
     /** Serves the requests blocked on keys that the last command touched, and then those that they unblock in turn. */

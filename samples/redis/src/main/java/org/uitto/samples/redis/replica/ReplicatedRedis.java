@@ -131,19 +131,18 @@ public final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Ta
     @Override
     protected SignalHandler<Keyspace> signalHandler() {
         return newSignalHandlerBuilder()
-                .onSignal(ReplicaSignal.RecoveryCompleted.class, (state, completed) -> {
+                .onSignal(ReplicaSignal.RecoveryCompleted.class, (state, _) -> {
                     isRecovered = true;
                     listener.recovered(state);
                 })
-                .onSignal(ReplicaSignal.Applied.class, (state, applied) -> {
+                .onSignal(ReplicaSignal.Applied.class, (state, _) -> {
                     if (isRecovered) {
                         listener.committed(state);
                     }
                     state.backlog().releaseUndelivered();
                 })
                 .onSignal(
-                        ReplicaSignal.LeadershipLost.class,
-                        (state, lost) -> leader.onLeadershipLost(lost.term(), listener))
+                        ReplicaSignal.LeadershipLost.class, (_, lost) -> leader.onLeadershipLost(lost.term(), listener))
                 .build();
     }
 
@@ -164,7 +163,7 @@ public final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Ta
         return newCommandHandlerBuilder()
                 .forAnyState()
                 .onCommand(Execute.class, this::execute)
-                .onCommand(RemoveExpired.class, (state, expired) -> removeExpired(state))
+                .onCommand(RemoveExpired.class, (state, _) -> removeExpired(state))
                 .build();
     }
 
@@ -190,7 +189,7 @@ public final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Ta
         Answers reply = isLocal ? listener.hold(execute.replyTo, new Answers(answers)) : new Answers(answers);
         return batch.context().changes().isEmpty()
                 ? Effect().reply(execute.replyTo, reply)
-                : persist(batch, state, seed).thenReply(execute.replyTo, after -> reply);
+                : persist(batch, state, seed).thenReply(execute.replyTo, _ -> reply);
     }
 
     private Effect<CommandsExecuted, Keyspace> removeExpired(Keyspace state) {

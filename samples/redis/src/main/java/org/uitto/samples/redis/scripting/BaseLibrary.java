@@ -179,7 +179,7 @@ final class BaseLibrary {
         }
         try {
             return LuaValue.valueOf(LuaNumbers.unsigned(Long.parseUnsignedLong(digits, base) * (isNegative ? -1 : 1)));
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             return LuaValue.valueOf(LuaNumbers.unsigned(-1)); // As strtoul, which saturates.
         }
     }

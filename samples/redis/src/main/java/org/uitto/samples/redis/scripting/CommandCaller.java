@@ -57,7 +57,7 @@ final class CommandCaller {
         try {
             Command command = find(arguments);
             check(command, arguments);
-            boolean isOnKeyspace = context.commands().find(arguments.get(0)) != null;
+            boolean isOnKeyspace = context.commands().find(arguments.getFirst()) != null;
             return isOnKeyspace ? runOnKeyspace(command, arguments) : runWithoutKeyspace(command, arguments);
         } catch (RedisError refusal) {
             return refusal.reply();
@@ -69,7 +69,7 @@ final class CommandCaller {
         try {
             command = host.commands().named(arguments);
         } catch (RedisError unknown) {
-            if (exists(arguments.get(0)) && context.commands().find(arguments.get(0)) == null) {
+            if (exists(arguments.getFirst()) && context.commands().find(arguments.getFirst()) == null) {
                 throw notAllowed(); // An unsupported subcommand about the node.
             }
         }

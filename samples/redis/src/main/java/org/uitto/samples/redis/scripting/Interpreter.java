@@ -57,7 +57,7 @@ final class Interpreter implements ReachableSize.Container {
 
     /** Returns a library's state for this run, which {@code initial} creates on first use. */
     <T> T state(Class<T> type, Supplier<T> initial) {
-        return type.cast(libraryStates.computeIfAbsent(type, missing -> initial.get()));
+        return type.cast(libraryStates.computeIfAbsent(type, _ -> initial.get()));
     }
 
     /** Returns the frame of a library function's caller for level 1, of the next caller for 2, and so on; null if there is none. */

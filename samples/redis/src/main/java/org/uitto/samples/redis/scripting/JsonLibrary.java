@@ -45,7 +45,7 @@ final class JsonLibrary {
         library.define("new", in -> {
             in.meter().reserve(16L * ResourceMeter.OBJECT_BYTES);
             Options own = new Options();
-            return create(call -> own);
+            return create(_ -> own);
         });
         library.define("encode_keep_buffer", in -> LuaValue.valueOf(flag(in, true)));
         library.define("encode_sparse_array", in -> sparseArrays(in, options.apply(in)));

@@ -45,9 +45,9 @@ record RedisLibrary(CommandCaller caller, ReplyConverter converter) {
         library.define("setresp", RedisLibrary::setProtocolVersion);
         library.define("acl_check_cmd", RedisLibrary::checkPermission);
         library.define("set_repl", RedisLibrary::setReplication);
-        library.define("replicate_commands", in -> LuaValue.TRUE); // Effects are always replicated.
-        library.define("breakpoint", in -> LuaValue.FALSE); // As in Redis outside its debugger.
-        library.define("debug", in -> NONE);
+        library.define("replicate_commands", _ -> LuaValue.TRUE); // Effects are always replicated.
+        library.define("breakpoint", _ -> LuaValue.FALSE); // As in Redis outside its debugger.
+        library.define("debug", _ -> NONE);
         List<String> levels = List.of("LOG_DEBUG", "LOG_VERBOSE", "LOG_NOTICE", "LOG_WARNING");
         levels.forEach(level -> library.rawset(level, LuaValue.valueOf(levels.indexOf(level))));
         List<String> targets = List.of("REPL_NONE", "REPL_AOF", "REPL_REPLICA", "REPL_ALL");

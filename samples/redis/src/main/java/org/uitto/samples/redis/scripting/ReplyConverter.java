@@ -147,7 +147,7 @@ final class ReplyConverter {
             });
             return new Reply.Map(elements);
         } else if (table.rawget(SET) instanceof Table set) {
-            set.forEach(meter, (member, ignored) -> elements.add(toReply(member, depth)));
+            set.forEach(meter, (member, _) -> elements.add(toReply(member, depth)));
             return new Reply.Set(elements);
         }
         for (int i = 1; !table.rawget(i).isnil(); i++) {

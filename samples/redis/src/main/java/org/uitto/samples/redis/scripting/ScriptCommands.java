@@ -47,7 +47,7 @@ public final class ScriptCommands {
     private final Supplier<Cache<Bytes, Script>> compiled = Suppliers.memoize(() -> CacheBuilder.newBuilder()
             .concurrencyLevel(1)
             .maximumWeight(MAX_COMPILED_BYTES)
-            .weigher((Bytes digest, Script script) -> (int) script.chunk().bytes() + 1024)
+            .weigher((Bytes _, Script script) -> (int) script.chunk().bytes() + 1024)
             .build());
 
     private ScriptCommands(ScriptHost host) {
@@ -67,7 +67,7 @@ public final class ScriptCommands {
         all.addSubcommand("script", "exists", -3, scripts::exists);
         all.addSubcommand("script", "flush", -2, ScriptCommands::flush);
         // Commands run one at a time, so no script is running.
-        all.addSubcommand("script", "kill", 2, call -> new Reply.Error("NOTBUSY No scripts in execution right now."));
+        all.addSubcommand("script", "kill", 2, _ -> new Reply.Error("NOTBUSY No scripts in execution right now."));
         all.addSubcommand(
                 "script",
                 "debug",
@@ -161,7 +161,7 @@ public final class ScriptCommands {
             } catch (ScriptException e) {
                 noteTimeout(e, context);
                 throw new RedisError("ERR Error compiling script (new function): " + e.getMessage());
-            } catch (StackOverflowError e) {
+            } catch (StackOverflowError _) {
                 throw new RedisError("ERR Error compiling script (new function): stack overflow");
             } finally {
                 context.timer().addScriptNanos(meter.elapsedNanos());
@@ -203,7 +203,7 @@ public final class ScriptCommands {
             }
             noteTimeout(e, context);
             throw new RedisError(text + " Its writes were undone.");
-        } catch (StackOverflowError e) { // The limits on nesting assume the JVM's default stack size.
+        } catch (StackOverflowError _) { // The limits on nesting assume the JVM's default stack size.
             throw new RedisError("ERR stack overflow script: " + digest + ". Its writes were undone.");
         } finally {
             host.running().remove(meter);

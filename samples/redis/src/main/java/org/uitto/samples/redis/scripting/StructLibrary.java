@@ -161,10 +161,10 @@ final class StructLibrary {
     }
 
     private static long takeLength(List<LuaValue> values) {
-        if (values.isEmpty() || !(values.get(values.size() - 1) instanceof LuaNumber)) {
+        if (values.isEmpty() || !(values.getLast() instanceof LuaNumber)) {
             throw new ScriptException("format 'c0' needs a previous size");
         }
-        return (long) values.remove(values.size() - 1).todouble();
+        return (long) values.removeLast().todouble();
     }
 
     private static int terminator(LuaString data, int start) {

@@ -43,7 +43,7 @@ final class TableLibrary {
 
     private static List<LuaValue> keys(Arguments in) {
         List<LuaValue> keys = new ArrayList<>();
-        in.table(1).forEach(in.meter(), (key, value) -> keys.add(key));
+        in.table(1).forEach(in.meter(), (key, _) -> keys.add(key));
         in.meter().reserve((long) ResourceMeter.NUMBER_BYTES * keys.size());
         return keys;
     }

@@ -27,7 +27,7 @@ final class BusyScriptGuard {
     }
 
     void addTo(LocalCommands all) {
-        all.addSubcommand("script", "kill", 2, (client, arguments) -> {
+        all.addSubcommand("script", "kill", 2, (_, _) -> {
             if (!scripts.kill()) {
                 throw new RedisError("NOTBUSY No scripts in execution right now.");
             }

@@ -35,7 +35,7 @@ final class CallCounts {
 
     /** Records an executed command. */
     void executed(String command, Reply reply, long micros) {
-        Calls stats = calls.computeIfAbsent(command, name -> new Calls());
+        Calls stats = calls.computeIfAbsent(command, _ -> new Calls());
         stats.count++;
         stats.micros += micros;
         stats.buckets[Long.SIZE - Long.numberOfLeadingZeros(Math.max(1, micros) - 1)]++;
@@ -53,7 +53,7 @@ final class CallCounts {
     /** Records a rejected command; {@code command} is null if it is unknown. */
     void rejected(@Nullable Command command, RedisError refusal) {
         if (command != null) {
-            calls.computeIfAbsent(command.name(), name -> new Calls()).rejected++;
+            calls.computeIfAbsent(command.name(), _ -> new Calls()).rejected++;
         }
         count(String.valueOf(refusal.getMessage()));
     }

@@ -42,13 +42,13 @@ final class ChannelCommands {
         all.add("unsubscribe", -1, flags, (client, names) -> unsubscribe(client, names, client.channels, byChannel));
         all.add("punsubscribe", -1, flags, (client, names) -> unsubscribe(client, names, client.patterns, byPattern));
         all.addContainer("pubsub", "pubsub loading stale");
-        LocalCommands.Body query = (client, arguments) -> SubscriberCounts.query(List.of(counts), arguments, Glob::new);
+        LocalCommands.Body query = (_, arguments) -> SubscriberCounts.query(List.of(counts), arguments, Glob::new);
         all.addSubcommand("pubsub", "channels", -2, query);
         all.addSubcommand("pubsub", "numpat", 2, query);
         all.addSubcommand("pubsub", "numsub", -2, query);
-        all.addSubcommand("pubsub", "shardchannels", -2, (client, arguments) -> Reply.EMPTY_ARRAY);
+        all.addSubcommand("pubsub", "shardchannels", -2, (_, _) -> Reply.EMPTY_ARRAY);
         all.addSubcommand(
-                "pubsub", "shardnumsub", -2, (client, names) -> SubscriberCounts.query(List.of(), names, Glob::new));
+                "pubsub", "shardnumsub", -2, (_, names) -> SubscriberCounts.query(List.of(), names, Glob::new));
     }
 
     /** Returns whether the command subscribes or unsubscribes. */
@@ -61,8 +61,8 @@ final class ChannelCommands {
         for (Bytes name : arguments.subList(1, arguments.size())) {
             own.add(name);
             reporter.onChanged(name);
-            all.computeIfAbsent(name, n -> new LinkedHashSet<>()).add(client);
-            replies.add(confirmation(client, arguments.get(0), Reply.of(name)));
+            all.computeIfAbsent(name, _ -> new LinkedHashSet<>()).add(client);
+            replies.add(confirmation(client, arguments.getFirst(), Reply.of(name)));
         }
         return concatenate(client, replies);
     }
@@ -73,15 +73,15 @@ final class ChannelCommands {
         for (Bytes name : names) {
             own.remove(name);
             remove(client, name, all);
-            replies.add(confirmation(client, arguments.get(0), Reply.of(name)));
+            replies.add(confirmation(client, arguments.getFirst(), Reply.of(name)));
         }
         return concatenate(
-                client, replies.isEmpty() ? List.of(confirmation(client, arguments.get(0), Reply.NULL)) : replies);
+                client, replies.isEmpty() ? List.of(confirmation(client, arguments.getFirst(), Reply.NULL)) : replies);
     }
 
     private void remove(Client client, Bytes name, Map<Bytes, Set<Client>> all) {
         reporter.onChanged(name);
-        all.computeIfPresent(name, (n, clients) -> clients.remove(client) && clients.isEmpty() ? null : clients);
+        all.computeIfPresent(name, (_, clients) -> clients.remove(client) && clients.isEmpty() ? null : clients);
     }
 
     private static Reply confirmation(Client client, Bytes command, Reply name) {

@@ -158,7 +158,9 @@ final class Client {
 
     /** Returns the slot of the watched keys. */
     int watchedSlot() {
-        return watched.isEmpty() ? Slots.NONE : Slots.of(watched.get(0).key().key());
+        return watched.isEmpty()
+                ? Slots.NONE
+                : Slots.of(watched.getFirst().key().key());
     }
 
     int subscriptions() {
@@ -259,7 +261,7 @@ final class Client {
             if (!written.isDone()) {
                 isWriting = true;
                 writingBytes = length;
-                written.addListener(done -> {
+                written.addListener(_ -> {
                     isWriting = false;
                     writingBytes = 0;
                     onWritten.accept(this);

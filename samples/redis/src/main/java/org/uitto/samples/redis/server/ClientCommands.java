@@ -26,26 +26,22 @@ final class ClientCommands {
     static void addTo(LocalCommands all, RedisServer server) {
         ClientCommands commands = new ClientCommands(server);
         all.addContainer("client", "noscript loading stale");
-        all.addSubcommand("client", "id", 2, (client, arguments) -> Reply.of(client.id));
+        all.addSubcommand("client", "id", 2, (client, _) -> Reply.of(client.id));
         all.addSubcommand(
-                "client",
-                "getname",
-                2,
-                (client, arguments) -> client.name.isEmpty() ? Reply.NULL : Reply.of(client.name));
+                "client", "getname", 2, (client, _) -> client.name.isEmpty() ? Reply.NULL : Reply.of(client.name));
         all.addSubcommand("client", "setname", 3, (client, arguments) -> {
             client.name = ConnectionCommands.checkedName(arguments.get(2));
             return Reply.OK;
         });
         all.addSubcommand("client", "setinfo", 4, ClientCommands::setInfo);
-        all.addSubcommand(
-                "client", "info", 2, (client, arguments) -> new Reply.Verbatim(commands.describe(client) + "\n"));
-        all.addSubcommand("client", "list", -2, (client, arguments) -> commands.list(arguments));
+        all.addSubcommand("client", "info", 2, (client, _) -> new Reply.Verbatim(commands.describe(client) + "\n"));
+        all.addSubcommand("client", "list", -2, (_, arguments) -> commands.list(arguments));
         all.addSubcommand("client", "kill", -3, commands::kill);
         all.addSubcommand("client", "reply", 3, (client, arguments) -> setReply(client, arguments.get(2)));
-        all.addSubcommand("client", "unblock", -3, (client, arguments) -> commands.unblock(arguments));
+        all.addSubcommand("client", "unblock", -3, (_, arguments) -> commands.unblock(arguments));
         // No-ops: this server has neither eviction nor access tracking.
-        all.addSubcommand("client", "no-evict", 3, (client, arguments) -> Reply.OK);
-        all.addSubcommand("client", "no-touch", 3, (client, arguments) -> Reply.OK);
+        all.addSubcommand("client", "no-evict", 3, (_, _) -> Reply.OK);
+        all.addSubcommand("client", "no-touch", 3, (_, _) -> Reply.OK);
     }
 
     private static @Nullable Reply setReply(Client client, Bytes mode) {
@@ -94,14 +90,14 @@ final class ClientCommands {
     }
 
     private Reply list(List<Bytes> arguments) {
-        Predicate<Client> matches = client -> true;
+        Predicate<Client> matches = _ -> true;
         if (arguments.size() == 4 && arguments.get(2).is("TYPE")) {
             matches = filter(arguments.get(2), arguments.get(3).toString());
         } else if (arguments.size() > 3 && arguments.get(2).is("ID")) {
             matches = arguments.stream()
                     .skip(3)
                     .map(id -> filter(arguments.get(2), id.toString()))
-                    .reduce(client -> false, Predicate::or);
+                    .reduce(_ -> false, Predicate::or);
         } else if (arguments.size() > 2) {
             throw RedisError.syntax();
         }
@@ -126,7 +122,7 @@ final class ClientCommands {
             if (!value.equals("default")) {
                 throw new RedisError("ERR No such user '" + value + "'");
             }
-            return client -> true;
+            return _ -> true;
         } else if (option.is("TYPE")) {
             String type = value.toLowerCase(Locale.ROOT);
             if (!TYPES.contains(type)) {

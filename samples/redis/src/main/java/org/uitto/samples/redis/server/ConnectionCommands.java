@@ -37,18 +37,18 @@ final class ConnectionCommands {
         String preAuthFlags = "noscript loading stale fast no_auth";
         all.add("hello", -1, preAuthFlags, commands::hello);
         all.add("auth", -2, preAuthFlags, commands::authenticate);
-        all.add("quit", -1, preAuthFlags, (client, arguments) -> {
+        all.add("quit", -1, preAuthFlags, (client, _) -> {
             client.isClosing = true;
             return Reply.OK;
         });
         all.add("reset", 1, preAuthFlags, commands::reset);
         all.add("ping", -1, "fast", ConnectionCommands::ping);
-        all.add("echo", 2, "fast", (client, arguments) -> Reply.of(arguments.get(1)));
+        all.add("echo", 2, "fast", (_, arguments) -> Reply.of(arguments.get(1)));
         all.add(DatabaseCommands.SELECT, 2, "loading stale fast", commands::select);
         ClientCommands.addTo(all, server);
-        all.add("readonly", 1, "loading stale fast", (client, arguments) -> setReadOnly(client, true));
-        all.add("readwrite", 1, "loading stale fast", (client, arguments) -> setReadOnly(client, false));
-        all.add("asking", 1, "fast", (client, arguments) -> Reply.OK);
+        all.add("readonly", 1, "loading stale fast", (client, _) -> setReadOnly(client, true));
+        all.add("readwrite", 1, "loading stale fast", (client, _) -> setReadOnly(client, false));
+        all.add("asking", 1, "fast", (_, _) -> Reply.OK);
     }
 
     private @Nullable Reply select(Client client, List<Bytes> arguments) {

@@ -89,7 +89,7 @@ final class KeyspaceReplicaRefs {
 
     /** Returns whether this node knows that the first group has agreed on protocol version 3. */
     boolean isVersion3() {
-        ReplicatedRedis replica = groups.get(0).replica;
+        ReplicatedRedis replica = groups.getFirst().replica;
         return replica != null && replica.isVersion3();
     }
 
@@ -107,7 +107,7 @@ final class KeyspaceReplicaRefs {
     CompletionStage<Bytes> run(List<Bytes> command) {
         return ask(0, "", List.of(Request.command(0, false, command)))
                 .thenApply(all -> ReplyWriter.write(
-                        Objects.requireNonNull(all.answers().get(0).reply()), false));
+                        Objects.requireNonNull(all.answers().getFirst().reply()), false));
     }
 
     /** Completes when the leader of every group has replied. */
@@ -125,8 +125,7 @@ final class KeyspaceReplicaRefs {
                         Consistency.linearizable(),
                         replyTo -> new ReplicatedRedis.Execute("", List.of(), replyTo),
                         REQUEST_TIMEOUT);
-        CompletionStage<?> unused =
-                CompletionStageConverter.direct(read).whenComplete((answers, failure) -> server.execute(task));
+        CompletionStage<?> unused = CompletionStageConverter.direct(read).whenComplete((_, _) -> server.execute(task));
     }
 
     @SuppressWarnings("ReferenceEquality") // Each ask has its own list.
@@ -138,10 +137,10 @@ final class KeyspaceReplicaRefs {
         };
         Duration timeout = REQUEST_TIMEOUT.plusMinutes(1); // The proxy gives up first, but later for a large request.
         return CompletionStageConverter.direct(AskPattern.ask(actors.get(group), execute, timeout, system.scheduler()))
-                .whenComplete((reply, failure) -> heldResults.values().removeIf(each -> each == held))
+                .whenComplete((_, _) -> heldResults.values().removeIf(each -> each == held))
                 .thenApply(reply -> {
                     long marker =
-                            requests.isEmpty() ? 0 : reply.answers().get(0).waitMillis();
+                            requests.isEmpty() ? 0 : reply.answers().getFirst().waitMillis();
                     return marker < 0 ? held.get((int) ~marker) : reply;
                 });
     }

@@ -33,15 +33,15 @@ final class LatencyMonitor {
 
     void addTo(LocalCommands all, CallCounts calls) {
         all.addContainer("latency", "admin noscript loading stale");
-        all.addSubcommand("latency", "latest", 2, (client, arguments) -> latest());
+        all.addSubcommand("latency", "latest", 2, (_, _) -> latest());
         all.addSubcommand(
                 "latency",
                 "history",
                 3,
-                (client, arguments) -> history(arguments.get(2).toString()));
-        all.addSubcommand("latency", "reset", -2, (client, arguments) -> reset(names(arguments)));
-        all.addSubcommand("latency", "doctor", 2, (client, arguments) -> new Reply.Verbatim(report()));
-        all.addSubcommand("latency", "histogram", -2, (client, arguments) -> {
+                (_, arguments) -> history(arguments.get(2).toString()));
+        all.addSubcommand("latency", "reset", -2, (_, arguments) -> reset(names(arguments)));
+        all.addSubcommand("latency", "doctor", 2, (_, _) -> new Reply.Verbatim(report()));
+        all.addSubcommand("latency", "histogram", -2, (_, arguments) -> {
             List<String> names = names(arguments);
             return calls.histograms(
                     name -> names.isEmpty() || names.contains(name) || names.contains(name.split("\\|", 2)[0]));
@@ -60,8 +60,8 @@ final class LatencyMonitor {
         if (thresholdMillis == 0 || millis < thresholdMillis) {
             return;
         }
-        History history = events.computeIfAbsent(
-                command.has(Command.Flag.FAST) ? "fast-command" : "command", name -> new History());
+        History history =
+                events.computeIfAbsent(command.has(Command.Flag.FAST) ? "fast-command" : "command", _ -> new History());
         history.maxMillis = Math.max(history.maxMillis, millis);
         long second = System.currentTimeMillis() / 1000;
         if (!history.samples.isEmpty() && history.samples.getLast().epochSecond == second) {

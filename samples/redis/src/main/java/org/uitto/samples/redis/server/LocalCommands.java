@@ -45,7 +45,7 @@ final class LocalCommands {
 
     /** See {@link CommandTable#addContainer}. */
     void addContainer(String name, String flags) {
-        Body help = (client, arguments) -> all.help(name);
+        Body help = (_, _) -> all.help(name);
         add(name, -2, flags, help);
         addSubcommand(name, "help", 2, help);
     }

@@ -63,7 +63,7 @@ final class LocalWaiters {
         all.add(pending);
         hasWaiters = true;
         for (DatabaseKey key : keysOf(pending)) {
-            KeyWaiters waiters = byKey.computeIfAbsent(key, k -> new KeyWaiters());
+            KeyWaiters waiters = byKey.computeIfAbsent(key, _ -> new KeyWaiters());
             waiters.requests.add(pending);
             waiters.isDirty = true;
         }
@@ -77,7 +77,7 @@ final class LocalWaiters {
         inFlight.remove(pending);
         hasWaiters = !all.isEmpty();
         for (DatabaseKey key : keysOf(pending)) {
-            byKey.computeIfPresent(key, (k, waiters) -> {
+            byKey.computeIfPresent(key, (_, waiters) -> {
                 waiters.requests.remove(pending);
                 waiters.isDirty = true; // It may have left an element for the next request.
                 return waiters.requests.isEmpty() ? null : waiters;

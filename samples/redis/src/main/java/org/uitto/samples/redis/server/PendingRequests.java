@@ -105,7 +105,7 @@ final class PendingRequests {
     void resend(PendingRequest pending) {
         if (pending.request != null) {
             pending.request = pending.request.retry(
-                    pending.blocked == null ? pending.request.commands().get(0) : pending.blocked.again());
+                    pending.blocked == null ? pending.request.commands().getFirst() : pending.blocked.again());
             batcherOf(pending.group).add(pending, pending.request, false);
         }
     }
@@ -392,7 +392,7 @@ final class PendingRequests {
             if (leadership.isOwn() || !server.cluster().isCluster()) {
                 resend(pending);
             } else {
-                List<Bytes> arguments = request.commands().get(0);
+                List<Bytes> arguments = request.commands().getFirst();
                 int slot = server.store().slots().of(server.commands().of(arguments), arguments);
                 onServed(pending, server.cluster().moved(slot).orElse(DISPLACED));
             }

@@ -61,7 +61,7 @@ public final class RedisNode extends AbstractBehavior<Object> {
                 .eventStream()
                 .subscribe(Adapter.toClassic(node), RoleChanged.class); // Subscribe before the first role change.
         CompletableFuture<?> unused = server.start()
-                .whenComplete((listens, failure) -> node.tell(
+                .whenComplete((_, failure) -> node.tell(
                         failure == null
                                 ? new QueryGroupCount()
                                 : new StartFailed(ServingNode.cannotListen("a Redis", address, failure))));
@@ -78,11 +78,11 @@ public final class RedisNode extends AbstractBehavior<Object> {
     public Receive<Object> createReceive() {
         return newReceiveBuilder()
                 .onMessage(RoleChanged.class, changed -> onServer(() -> server.onRoleChanged(changed)))
-                .onMessage(QueryGroupCount.class, count -> count())
+                .onMessage(QueryGroupCount.class, _ -> count())
                 .onMessage(GroupCount.class, this::onGroupCount)
                 .onMessage(QueryFailed.class, this::onQueryFailed)
                 .onMessage(StartFailed.class, refused -> failStartup(refused.reason))
-                .onSignal(PostStop.class, stopped -> {
+                .onSignal(PostStop.class, _ -> {
                     server.stop();
                     return this;
                 })

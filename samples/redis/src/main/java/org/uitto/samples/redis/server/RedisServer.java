@@ -105,7 +105,7 @@ final class RedisServer implements ConnectionAcceptor.Listener {
     void execute(Runnable task) {
         try {
             connections.thread().execute(task);
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException _) {
             // The server has stopped, so no client is affected.
         }
     }

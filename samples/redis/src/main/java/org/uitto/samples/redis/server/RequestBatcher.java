@@ -63,7 +63,7 @@ final class RequestBatcher {
             bytes += pending.bytes;
             for (List<Bytes> command : request.commands()) {
                 for (String name : SCRIPTING) {
-                    scripts += command.get(0).is(name) ? 1 : 0;
+                    scripts += command.getFirst().is(name) ? 1 : 0;
                 }
             }
         }

@@ -55,7 +55,7 @@ final class Router {
     }
 
     void route(Client client, List<Bytes> arguments) {
-        if (arguments.get(0).is("POST") || arguments.get(0).is("HOST:")) {
+        if (arguments.getFirst().is("POST") || arguments.getFirst().is("HOST:")) {
             client.isClosing = true; // An HTTP request, possibly a cross-protocol attack from a web page.
             return;
         }
@@ -101,7 +101,7 @@ final class Router {
             client.reply(refusal.reply());
             if (running == null) {
                 abortTransaction(client);
-                statistics.calls.rejected(commands.find(arguments.get(0)), refusal);
+                statistics.calls.rejected(commands.find(arguments.getFirst()), refusal);
             } else {
                 statistics.executed(client, running, arguments, refusal.reply(), 0);
             }

@@ -66,7 +66,7 @@ public final class ScatterGather {
                         IntStream.range(0, slots.groups()).boxed().toList(),
                         arguments,
                         false,
-                        all -> new Reply.Encoded(all.get(0)));
+                        all -> new Reply.Encoded(all.getFirst()));
         }
     }
 
@@ -120,14 +120,14 @@ public final class ScatterGather {
     /** Scans the groups in order. A group whose leader changes during the scan is still scanned to its end. */
     private void scan(Client client, List<Bytes> arguments) {
         long cursor = Scan.cursor(arguments.get(1));
-        long group = cursor == 0 ? cluster.localGroups().get(0) : cursor >>> CURSOR_BITS;
+        long group = cursor == 0 ? cluster.localGroups().getFirst() : cursor >>> CURSOR_BITS;
         if (group >= slots.groups()) {
             throw new RedisError("ERR invalid cursor");
         }
         List<Bytes> within = new ArrayList<>(arguments);
         within.set(1, Bytes.of(Integer.toUnsignedLong((int) cursor)));
         gather(client, List.of((int) group), within, true, replies -> {
-            Bytes cursorAndKeys = EncodedReplies.rest(EncodedReplies.rest(replies.get(0)));
+            Bytes cursorAndKeys = EncodedReplies.rest(EncodedReplies.rest(replies.getFirst()));
             long next = Scan.cursor(EncodedReplies.line(cursorAndKeys));
             return Reply.array(
                     Reply.of(Bytes.of(next == 0 ? nextGroupCursor(group) : group << CURSOR_BITS | next)),

@@ -39,14 +39,13 @@ final class SentinelCommands {
                 3,
                 (client, arguments) ->
                         isMasterName(arguments.get(2)) ? withLeader(client, this::leaderAddress) : Reply.NULL_ARRAY);
-        all.addSubcommand(
-                "sentinel", "masters", 2, (client, arguments) -> withLeader(client, () -> Reply.array(master())));
+        all.addSubcommand("sentinel", "masters", 2, (client, _) -> withLeader(client, () -> Reply.array(master())));
         addQuery(all, "master", this::master);
         addQuery(all, "replicas", this::replicas);
         addQuery(all, "slaves", this::replicas);
         addQuery(all, "sentinels", this::sentinels);
         addQuery(all, "ckquorum", () -> new Reply.Simple("OK A majority of the nodes is reachable"));
-        all.addSubcommand("sentinel", "myid", 2, (client, arguments) -> Reply.of(cluster.ownId()));
+        all.addSubcommand("sentinel", "myid", 2, (_, _) -> Reply.of(cluster.ownId()));
     }
 
     /** Adds a subcommand whose argument is the name of the master. */
@@ -83,7 +82,7 @@ final class SentinelCommands {
     private void confirmLeader(PendingRequest held, Supplier<Reply> reply) {
         server.store()
                 .pingLeaders()
-                .whenComplete((replied, failure) -> server.execute(() -> {
+                .whenComplete((_, failure) -> server.execute(() -> {
                     if (failure == null && cluster.areLeadersKnown()) {
                         held.reply = reply.get();
                         held.client.stalledOn = null;

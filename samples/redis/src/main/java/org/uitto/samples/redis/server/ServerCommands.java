@@ -34,27 +34,27 @@ final class ServerCommands {
     static void addTo(LocalCommands all, RedisServer server, ServerClock clock, RedisSettings settings) {
         ServerCommands commands = new ServerCommands(server, settings);
         Info info = new Info(server, clock, settings);
-        all.add("info", -1, "loading stale", (client, arguments) -> info.of(arguments.subList(1, arguments.size())));
+        all.add("info", -1, "loading stale", (_, arguments) -> info.of(arguments.subList(1, arguments.size())));
         String saving = "admin noscript no_multi";
-        all.add("save", 1, saving, (client, arguments) -> Reply.OK); // Everything is already durable.
-        all.add("bgsave", -1, saving, (client, arguments) -> new Reply.Simple("Background saving started"));
-        all.add("lastsave", 1, "loading stale fast", (client, arguments) -> Reply.of(clock.nowMillis() / 1000));
+        all.add("save", 1, saving, (_, _) -> Reply.OK); // Everything is already durable.
+        all.add("bgsave", -1, saving, (_, _) -> new Reply.Simple("Background saving started"));
+        all.add("lastsave", 1, "loading stale fast", (_, _) -> Reply.of(clock.nowMillis() / 1000));
         all.add(
                 "bgrewriteaof",
                 1,
                 "admin noscript",
-                (client, arguments) -> new Reply.Simple(
+                (_, _) -> new Reply.Simple(
                         "Background append only file rewriting started")); // The log is compacted automatically.
-        all.add("shutdown", -1, saving, (client, arguments) -> {
+        all.add("shutdown", -1, saving, (_, _) -> {
             throw new RedisError(
                     "ERR Errors trying to SHUTDOWN. SHUTDOWN is not supported: stop the node's process instead.");
         });
-        all.add("time", 1, "loading stale fast", (client, arguments) -> clock.time());
-        all.add("wait", 3, "noscript", (client, arguments) -> commands.awaitReplicas(arguments));
-        all.add("role", 1, "noscript loading stale fast", (client, arguments) -> commands.role());
+        all.add("time", 1, "loading stale fast", (_, _) -> clock.time());
+        all.add("wait", 3, "noscript", (_, arguments) -> commands.awaitReplicas(arguments));
+        all.add("role", 1, "noscript loading stale fast", (_, _) -> commands.role());
         all.addContainer("function", "noscript");
-        all.addSubcommand("function", "flush", -2, (client, arguments) -> Reply.OK); // Functions are not supported.
-        all.addSubcommand("function", "list", -2, (client, arguments) -> Reply.EMPTY_ARRAY);
+        all.addSubcommand("function", "flush", -2, (_, _) -> Reply.OK); // Functions are not supported.
+        all.addSubcommand("function", "list", -2, (_, _) -> Reply.EMPTY_ARRAY);
         commands.addConfig(all);
         commands.addCommand(all);
         commands.addCluster(all);
@@ -69,14 +69,14 @@ final class ServerCommands {
                 "config",
                 "get",
                 -3,
-                (client, arguments) -> parameters.get(
+                (_, arguments) -> parameters.get(
                         arguments.subList(2, arguments.size()), server.store().latest(0)));
         all.addSubcommand(
-                "config", "set", -4, (client, arguments) -> parameters.set(arguments.subList(2, arguments.size())));
-        all.addSubcommand("config", "rewrite", 2, (client, arguments) -> {
+                "config", "set", -4, (_, arguments) -> parameters.set(arguments.subList(2, arguments.size())));
+        all.addSubcommand("config", "rewrite", 2, (_, _) -> {
             throw new RedisError("ERR The server is running without a config file");
         });
-        all.addSubcommand("config", "resetstat", 2, (client, arguments) -> {
+        all.addSubcommand("config", "resetstat", 2, (_, _) -> {
             server.statistics().reset();
             return Reply.OK;
         });
@@ -98,14 +98,14 @@ final class ServerCommands {
     private void addCluster(LocalCommands all) {
         ClusterView cluster = server.cluster();
         all.addContainer("cluster", "loading stale");
-        all.addSubcommand("cluster", "keyslot", 3, (client, arguments) -> Reply.of(Slots.of(arguments.get(2))));
+        all.addSubcommand("cluster", "keyslot", 3, (_, arguments) -> Reply.of(Slots.of(arguments.get(2))));
         Map<String, Supplier<Reply>> replies = Map.of(
                 "slots", cluster::slots,
                 "shards", cluster::shards,
                 "nodes", () -> new Reply.Verbatim(cluster.lines()),
                 "info", () -> new Reply.Verbatim(cluster.info()),
                 "myid", () -> Reply.of(cluster.ownId()));
-        replies.forEach((name, reply) -> all.addSubcommand("cluster", name, 2, (client, arguments) -> {
+        replies.forEach((name, reply) -> all.addSubcommand("cluster", name, 2, (_, _) -> {
             if (!cluster.isCluster()) {
                 throw new RedisError("ERR This instance has cluster support disabled");
             }
@@ -118,23 +118,19 @@ final class ServerCommands {
      */
     private void addCommand(LocalCommands all) {
         CommandTable known = server.commands();
-        all.add("command", -1, "loading stale", (client, arguments) -> describe(known.all()));
-        all.addSubcommand("command", "help", 2, (client, arguments) -> known.help("command"));
-        all.addSubcommand(
-                "command",
-                "count",
-                2,
-                (client, arguments) -> Reply.of(known.all().size()));
+        all.add("command", -1, "loading stale", (_, _) -> describe(known.all()));
+        all.addSubcommand("command", "help", 2, (_, _) -> known.help("command"));
+        all.addSubcommand("command", "count", 2, (_, _) -> Reply.of(known.all().size()));
         all.addSubcommand(
                 "command",
                 "info",
                 -2,
-                (client, arguments) -> arguments.size() == 2
+                (_, arguments) -> arguments.size() == 2
                         ? describe(known.all())
                         : Reply.array(
                                 arguments.stream().skip(2).map(this::describe).toList()));
-        all.addSubcommand("command", "list", -2, (client, arguments) -> list(arguments));
-        all.addSubcommand("command", "getkeys", -3, (client, arguments) -> {
+        all.addSubcommand("command", "list", -2, (_, arguments) -> list(arguments));
+        all.addSubcommand("command", "getkeys", -3, (_, arguments) -> {
             List<Bytes> target = arguments.subList(2, arguments.size());
             List<Bytes> keys = known.of(target).keys(target);
             if (keys.isEmpty()) {
@@ -188,7 +184,7 @@ final class ServerCommands {
     /** Adds the harmless {@code DEBUG} subcommands that Redis' test suite uses. */
     private void addDebug(LocalCommands all) {
         all.addContainer("debug", "admin noscript loading stale");
-        all.addSubcommand("debug", "digest", 2, (client, arguments) -> {
+        all.addSubcommand("debug", "digest", 2, (_, _) -> {
             Hasher hasher = Hashing.sha256().newHasher();
             for (Keyspace group : server.store().latest()) {
                 for (int database = 0; database < Keyspace.DATABASES; database++) {
@@ -218,7 +214,7 @@ final class ServerCommands {
         });
         // No-ops: everything is already durable, and there are no quicklists.
         for (String name : List.of("reload", "loadaof", "set-active-expire", "quicklist-packed-threshold", "jmap")) {
-            all.addSubcommand("debug", name, -2, (client, arguments) -> Reply.OK);
+            all.addSubcommand("debug", name, -2, (_, _) -> Reply.OK);
         }
     }
 

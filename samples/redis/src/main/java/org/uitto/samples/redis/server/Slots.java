@@ -53,7 +53,7 @@ public record Slots(int groups) {
      */
     int of(Command command, List<Bytes> arguments) {
         List<Bytes> keys = command.keys(arguments);
-        int slot = keys.isEmpty() ? NONE : of(keys.get(0));
+        int slot = keys.isEmpty() ? NONE : of(keys.getFirst());
         if (groups > 1) {
             for (int i = 1; i < keys.size(); i++) {
                 slot = common(slot, of(keys.get(i)));

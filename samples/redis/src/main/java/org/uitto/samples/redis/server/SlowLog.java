@@ -33,9 +33,9 @@ final class SlowLog {
 
     void addTo(LocalCommands all) {
         all.addContainer("slowlog", "admin loading stale");
-        all.addSubcommand("slowlog", "get", -2, (client, arguments) -> get(arguments));
-        all.addSubcommand("slowlog", "len", 2, (client, arguments) -> Reply.of(entries.size()));
-        all.addSubcommand("slowlog", "reset", 2, (client, arguments) -> {
+        all.addSubcommand("slowlog", "get", -2, (_, arguments) -> get(arguments));
+        all.addSubcommand("slowlog", "len", 2, (_, _) -> Reply.of(entries.size()));
+        all.addSubcommand("slowlog", "reset", 2, (_, _) -> {
             entries.clear();
             return Reply.OK;
         });

@@ -90,9 +90,8 @@ final class SubscriptionReporter {
             bytes += name.length() + Long.BYTES;
         }
         int covered = changed.isEmpty() ? waiting.size() : 0;
-        CompletionStage<?> unused = server.store()
-                .run(command)
-                .whenComplete((reply, failure) -> server.execute(() -> onReply(reply, covered)));
+        CompletionStage<?> unused =
+                server.store().run(command).whenComplete((reply, _) -> server.execute(() -> onReply(reply, covered)));
     }
 
     /** @param reply null if the report may be lost, which the next one then reveals */

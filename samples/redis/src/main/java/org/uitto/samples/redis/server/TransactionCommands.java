@@ -33,7 +33,7 @@ final class TransactionCommands {
         TransactionCommands transactions = new TransactionCommands(server);
         all.add("multi", 1, "noscript loading stale fast", transactions::begin);
         all.add(EXEC, 1, "noscript loading stale", transactions::execute);
-        all.add("discard", 1, "noscript loading stale fast", (client, arguments) -> {
+        all.add("discard", 1, "noscript loading stale fast", (client, _) -> {
             if (client.transaction == null) {
                 throw new RedisError("ERR DISCARD without MULTI");
             }
@@ -41,7 +41,7 @@ final class TransactionCommands {
             return Reply.OK;
         });
         all.add("watch", -2, "noscript loading stale fast", true, transactions::watch);
-        all.add("unwatch", 1, "noscript loading stale fast", (client, arguments) -> {
+        all.add("unwatch", 1, "noscript loading stale fast", (client, _) -> {
             client.watched = List.of();
             return Reply.OK;
         });
@@ -125,7 +125,7 @@ final class TransactionCommands {
         }
         List<Bytes> keys = arguments.subList(1, arguments.size());
         Slots slots = server.store().slots();
-        int group = slots.groupOf(slots.common(client.watchedSlot(), Slots.of(keys.get(0))));
+        int group = slots.groupOf(slots.common(client.watchedSlot(), Slots.of(keys.getFirst())));
         // EXEC needs the result, so reading stalls until it arrives.
         PendingRequest pending =
                 server.requests().send(client, group, Request.Kind.WATCH, List.of(keys), List.of(), true);

@@ -111,7 +111,7 @@ final class ChunkedString implements StringValue {
 
     @Override
     public Bytes whole() {
-        return JOINED.computeIfAbsent(this, string -> slice(0, length));
+        return JOINED.computeIfAbsent(this, _ -> slice(0, length));
     }
 
     @Override

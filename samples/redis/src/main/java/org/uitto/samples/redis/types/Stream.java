@@ -58,7 +58,7 @@ public record Stream(
     public StreamId first() {
         return nodes.isEmpty()
                 ? StreamId.MIN
-                : nodes.at(0).getValue().entries().get(0).id();
+                : nodes.at(0).getValue().entries().getFirst().id();
     }
 
     /** The id of the last remaining entry; {@link StreamId#MIN} if there is none. */
@@ -67,7 +67,7 @@ public record Stream(
             return StreamId.MIN;
         }
         List<Entry> entries = nodes.at(nodes.size() - 1).getValue().entries();
-        return entries.get(entries.size() - 1).id();
+        return entries.getLast().id();
     }
 
     /** Appends an entry, whose id must be higher than all earlier ones. */
@@ -129,7 +129,7 @@ public record Stream(
 
     public @Nullable Entry find(StreamId id) {
         List<Entry> found = nodes.isEmpty() ? List.of() : between(id, id, 1);
-        return found.isEmpty() ? null : found.get(0);
+        return found.isEmpty() ? null : found.getFirst();
     }
 
     /** Returns the first {@code max} entries from {@code start} to {@code end}, both inclusive. */

@@ -73,7 +73,7 @@ public record StreamId(long millis, long sequence) implements Comparable<StreamI
     private static long number(String digits) {
         try {
             return Long.parseUnsignedLong(digits);
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             throw invalid();
         }
     }

@@ -53,7 +53,7 @@ public record StreamNode(List<Entry> entries, StreamId last, int deleted, long b
 
     /** Appends an entry. Field names equal to those of the first entry are shared. */
     StreamNode plus(Entry entry) {
-        List<Bytes> first = entries.get(0).fields;
+        List<Bytes> first = entries.getFirst().fields;
         List<Bytes> fields = new ArrayList<>(entry.fields);
         boolean hasSameFields = first.size() == fields.size();
         for (int i = 0; hasSameFields && i < fields.size(); i += 2) {

@@ -78,7 +78,7 @@ class ReplicatedRedisTest {
                     CommandsExecuted.read(new Input(output.toBytes())).applyTo(latest, CommandTable.ofKeyspace()));
         }
         latest = outcome.state();
-        return replyOf(((Answers) outcome.reply()).answers().get(0));
+        return replyOf(((Answers) outcome.reply()).answers().getFirst());
     }
 
     /** Executes commands that are separated by semicolons as a transaction, and returns the reply. */
@@ -131,7 +131,7 @@ class ReplicatedRedisTest {
                 .handle(latest, new Execute("b", List.of(transaction), ReplicatedBehaviorTestKit.replyTo()))
                 .reply();
 
-        assertEquals("*-1\r\n", replyOf(((Answers) reply).answers().get(0)).toString());
+        assertEquals("*-1\r\n", replyOf(((Answers) reply).answers().getFirst()).toString());
     }
 
     @Test
@@ -166,7 +166,7 @@ class ReplicatedRedisTest {
 
     private RequestResult ask(Keyspace state, String node, Request request) {
         Execute execute = new Execute(node, List.of(request), ReplicatedBehaviorTestKit.replyTo());
-        return ((Answers) store.handle(state, execute).reply()).answers().get(0);
+        return ((Answers) store.handle(state, execute).reply()).answers().getFirst();
     }
 
     private static Bytes replyOf(RequestResult result) {

@@ -71,7 +71,7 @@ class DecodersTest {
                     random.nextBoolean() ? (byte) random.nextInt() : valid[random.nextInt(valid.length)];
             try {
                 assertTrue(decoder.apply(input, LIMITS) != null);
-            } catch (ScriptException e) {
+            } catch (ScriptException _) {
                 refused++;
             }
         }

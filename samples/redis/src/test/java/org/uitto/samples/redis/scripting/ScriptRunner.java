@@ -35,8 +35,7 @@ final class ScriptRunner implements ScriptHost, Environment {
         this.limits = limits;
         ScriptCommands.addTo(leaderCommands, this);
         ScriptCommands.addTo(serverCommands, this);
-        List.of("ping", "echo", "time")
-                .forEach(name -> serverCommands.add(name, -1, "fast", 0, 0, 0, call -> Reply.NULL));
+        List.of("ping", "echo", "time").forEach(name -> serverCommands.add(name, -1, "fast", 0, 0, 0, _ -> Reply.NULL));
     }
 
     String eval(String script) {
@@ -45,7 +44,7 @@ final class ScriptRunner implements ScriptHost, Environment {
 
     /** Returns the encoded reply, with a space for each line break and other unprintable bytes in hexadecimal. */
     String run(String... command) {
-        return runBatch(List.of(List.of(command))).get(0);
+        return runBatch(List.of(List.of(command))).getFirst();
     }
 
     /** Returns a context whose changes are not kept. */

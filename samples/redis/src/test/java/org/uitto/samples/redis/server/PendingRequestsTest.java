@@ -79,7 +79,7 @@ class PendingRequestsTest {
 
     /** Returns a client without a real connection. */
     static Client client() {
-        return new Client(0, new EmbeddedChannel(), 1024, 0, client -> {});
+        return new Client(0, new EmbeddedChannel(), 1024, 0, _ -> {});
     }
 
     private CompletableFuture<Object> ask(Protocol.Command command, String... arguments) {

@@ -30,7 +30,7 @@ class RequestBatcherTest {
         batcher.open(requests -> {
             sentBatches.add(requests.stream().map(Request::number).toList());
             answers.add(new CompletableFuture<>());
-            return answers.get(answers.size() - 1);
+            return answers.getLast();
         });
     }
 
@@ -58,9 +58,9 @@ class RequestBatcherTest {
         write();
         assertEquals(List.of(List.of(1L)), sentBatches);
 
-        answers.get(0).complete(new Answers(List.of()));
+        answers.getFirst().complete(new Answers(List.of()));
         runPendingTasks();
-        batcher.onCompleted(outcomes.get(0).batch());
+        batcher.onCompleted(outcomes.getFirst().batch());
 
         assertEquals(List.of(List.of(1L), List.of(2L)), sentBatches);
     }
@@ -85,9 +85,9 @@ class RequestBatcherTest {
         runPendingTasks();
         assertEquals(1, sentBatches.size());
 
-        answers.get(0).complete(new Answers(List.of()));
+        answers.getFirst().complete(new Answers(List.of()));
         runPendingTasks();
-        batcher.onCompleted(outcomes.get(0).batch());
+        batcher.onCompleted(outcomes.getFirst().batch());
 
         assertEquals(List.of(128, 72), sentBatches.stream().map(List::size).toList());
     }
@@ -123,7 +123,7 @@ class RequestBatcherTest {
 
         open();
 
-        assertSame(reason, outcomes.get(0).failure());
+        assertSame(reason, outcomes.getFirst().failure());
         assertEquals(List.of(List.of(2L)), sentBatches);
     }
 
@@ -135,9 +135,9 @@ class RequestBatcherTest {
         write();
         add(pipelining, false);
         runPendingTasks();
-        answers.get(0).completeExceptionally(new IllegalStateException("Rejected"));
+        answers.getFirst().completeExceptionally(new IllegalStateException("Rejected"));
         runPendingTasks();
-        RequestBatcher.Batch rejected = outcomes.get(0).batch();
+        RequestBatcher.Batch rejected = outcomes.getFirst().batch();
 
         assertEquals(rejected.requests.subList(0, 1), batcher.retryIndividually(rejected));
         batcher.onCompleted(rejected);

@@ -52,7 +52,7 @@ class ServerCommandsTest {
         List<String> words = Arrays.asList(command.split(" "));
         try {
             return SafeEncoder.encodeObject(client.sendCommand(
-                    () -> SafeEncoder.encode(words.get(0)),
+                    () -> SafeEncoder.encode(words.getFirst()),
                     words.stream().skip(1).toArray(String[]::new)));
         } catch (JedisDataException refused) {
             return String.valueOf(refused.getMessage());
@@ -185,7 +185,7 @@ class ServerCommandsTest {
                         List.of("SET", "slow", "x".repeat(128) + "... (2 more bytes)"),
                         List.of("AUTH", "(redacted)", "(redacted)")),
                 entries.stream().map(entry -> entry.getArgs()).toList());
-        assertEquals("reporter", entries.get(0).getClientName());
+        assertEquals("reporter", entries.getFirst().getClientName());
         assertEquals("OK", ask("SLOWLOG RESET"));
         assertEquals(0L, ask("SLOWLOG LEN"));
     }

@@ -60,7 +60,7 @@ class HashTrieTest {
     void handlesManyCollidingKeys() {
         List<Bytes> keys = List.of(Bytes.EMPTY);
         while (keys.size() < 32) {
-            List<Bytes> endings = twoCollidingSuffixes(keys.get(0));
+            List<Bytes> endings = twoCollidingSuffixes(keys.getFirst());
             keys = keys.stream().flatMap(key -> endings.stream().map(key::plus)).toList();
         }
         assertEquals(1, keys.stream().map(Bytes::hash).distinct().count());

@@ -41,7 +41,7 @@ class OrderStatisticTreeTest {
         List<Map.Entry<Integer, Integer>> backwards = new ArrayList<>();
         tree.backFrom(9).forEachRemaining(backwards::add);
         assertEquals(10, backwards.size());
-        assertEquals(all.get(0), backwards.get(9));
+        assertEquals(all.getFirst(), backwards.get(9));
     }
 
     @Test

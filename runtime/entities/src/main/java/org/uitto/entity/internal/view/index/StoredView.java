@@ -90,7 +90,7 @@ final class StoredView {
         this.store = store;
         this.function = functions.only(state.view);
         this.code = Optional.of(functions.codec().bindings())
-                .filter(bindings -> store.runsClassPath())
+                .filter(_ -> store.runsClassPath())
                 .flatMap(bindings -> bindings.describeSetup(true))
                 .map(setup ->
                         UUID.nameUUIDFromBytes(setup.getBytes(UTF_8)).toString().getBytes(UTF_8))
@@ -153,7 +153,7 @@ final class StoredView {
                 EntityRecord record = store.codec.decode(id, row.value(), false).record;
                 updates.add(new Update(
                         row.key().slice(), id, record == null ? EntityRows.NONE : record.viewRows(id, function)));
-                rowBytes += updates.get(updates.size() - 1).rows.heapBytes();
+                rowBytes += updates.getLast().rows.heapBytes();
             }
         }
         return doneCount;
@@ -192,7 +192,7 @@ final class StoredView {
         List<Update> outdated = new ArrayList<>();
         for (int i = 0; i < updates.size(); i++) {
             Update update = updates.get(i);
-            if (!Arrays.equals(lists.get(i), encode(update.rows, (key, value) -> {}))) {
+            if (!Arrays.equals(lists.get(i), encode(update.rows, (_, _) -> {}))) {
                 outdated.add(update);
                 if (!hasChanged && !hasSameRows(keysIn(lists.get(i)), update.rows)) {
                     hasChanged = true;
@@ -228,7 +228,7 @@ final class StoredView {
     }
 
     private static boolean isFailure(List<byte[]> rowKeys) {
-        return !rowKeys.isEmpty() && ViewKeys.isFailure(rowKeys.get(0));
+        return !rowKeys.isEmpty() && ViewKeys.isFailure(rowKeys.getFirst());
     }
 
     /** Replaces the stored rows of some entities. The store inserts keys much faster in their order, which the lists already have. */
@@ -339,14 +339,14 @@ final class StoredView {
                     .filter(key -> !kept.contains(store.key.sliceOf(ViewKeys.entityIdOf(key, ViewKeys.PREFIX_BYTES))))
                     .toList();
             store.copy.write(batch -> foreign.forEach(batch::delete));
-            page = page(ViewKeys.concat(page.get(page.size() - 1), (byte) 0), 10 * MAX_KEYS_PER_STEP);
+            page = page(ViewKeys.concat(page.getLast(), (byte) 0), 10 * MAX_KEYS_PER_STEP);
         }
     }
 
     private List<byte[]> page(byte[] from, int limit) {
         return store.copy.read(view -> {
             List<byte[]> found = new ArrayList<>();
-            view.scan(from, keys.key(Kind.END), (key, value) -> found.add(key) && found.size() < limit);
+            view.scan(from, keys.key(Kind.END), (key, _) -> found.add(key) && found.size() < limit);
             return found;
         });
     }

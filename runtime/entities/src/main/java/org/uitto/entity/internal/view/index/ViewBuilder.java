@@ -72,10 +72,10 @@ final class ViewBuilder {
             return;
         }
         EntityTable table = index.committed();
-        int slice = Math.max(views.get(0).builtSlices, table.rangeOrAll().firstSlice());
+        int slice = Math.max(views.getFirst().builtSlices, table.rangeOrAll().firstSlice());
         int endSlice = table.count() == 0 ? 0 : table.rangeOrAll().endSlice();
         shortage = Optional.of("is not built, because the heap is full; see UittoMemoryLimit")
-                .filter(text -> HeapMonitor.get(system).isCritical());
+                .filter(_ -> HeapMonitor.get(system).isCritical());
         for (int left = shortage.isPresent() ? 0 : HEAP_ENTITIES_PER_STEP; left > 0 && slice < endSlice; ) {
             restOfSlice = restOfSlice == null ? table.entitiesIn(slice).iterator() : restOfSlice;
             if (restOfSlice.hasNext()) {
@@ -121,8 +121,8 @@ final class ViewBuilder {
         shortage = setup.stores()
                 .provider()
                 .diskShortage()
-                .filter(text -> isBuilding && !isChecking)
-                .map(text -> "is not built, because the disk is nearly full; see UittoStoreDiskFull");
+                .filter(_ -> isBuilding && !isChecking)
+                .map(_ -> "is not built, because the disk is nearly full; see UittoStoreDiskFull");
         if (shortage.isPresent()) {
             after(SHORTAGE_PAUSE, () -> afterStep(store));
         } else if (views.stream().anyMatch(view -> !view.isChecked)) {

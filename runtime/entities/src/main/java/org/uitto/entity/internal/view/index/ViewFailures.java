@@ -97,7 +97,7 @@ final class ViewFailures {
     private void retry(List<ViewReply.Row> failures) {
         lastRetried = failures.size() < ENTITIES_PER_RETRY
                 ? new byte[0]
-                : failures.get(failures.size() - 1).position();
+                : failures.getLast().position();
         List<String> ids = failures.stream().map(ViewReply.Row::entityId).toList();
         AtomicBoolean hasRecovered = new AtomicBoolean();
         for (String id : ids) {

@@ -126,7 +126,7 @@ public final class ViewIndex implements RecordChange.Reader {
             return;
         } else if (isCut && store == null) {
             EntityTable moved = table.splitState().handover();
-            handover = moved == null ? null : new Handover(moved.rangeOrAll(), rows, views.get(0).builtSlices);
+            handover = moved == null ? null : new Handover(moved.rangeOrAll(), rows, views.getFirst().builtSlices);
             rows = rows.only(table.rangeOrAll());
         } else if (handover != null && table.splitState().handover() == null) {
             handover = null;
@@ -171,7 +171,7 @@ public final class ViewIndex implements RecordChange.Reader {
 
     /** Returns whether the builder of the heap store has yet to start the slice of an entity. */
     private boolean isLeftToBuilder(String entityId) {
-        return store == null && !views.get(0).isReady && key.sliceOf(entityId) > views.get(0).builtSlices;
+        return store == null && !views.getFirst().isReady && key.sliceOf(entityId) > views.getFirst().builtSlices;
     }
 
     private void start() {
@@ -429,11 +429,11 @@ public final class ViewIndex implements RecordChange.Reader {
                 isBuilt ? 100 : Math.max(0, Math.min(99, percent)),
                 running == null
                         ? Optional.of(needsUpgrade(ProtocolVersion.FIFTH))
-                                .filter(text -> committed.range() != null
+                                .filter(_ -> committed.range() != null
                                         && setup.isVersionKnown().getAsBoolean()
                                         && !context.hasFifthVersion())
                         : Optional.ofNullable(view.failure)
-                                .or(() -> running.shortage().filter(text -> !view.isReady))
+                                .or(() -> running.shortage().filter(_ -> !view.isReady))
                                 .or(view::difference),
                 !isBuilt && view.wasBuilt && committed.count() > 0);
     }

@@ -89,7 +89,7 @@ final class ViewScan {
     private void check(QueryPart part) {
         if (keepsTies
                 && !rows.isEmpty()
-                && part.isConfirmedBy(range.unmerged(rows.get(0).position()))) {
+                && part.isConfirmedBy(range.unmerged(rows.getFirst().position()))) {
             return;
         }
         List<byte[]> ends = new ArrayList<>();

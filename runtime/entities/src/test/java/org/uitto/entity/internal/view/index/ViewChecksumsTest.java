@@ -32,7 +32,7 @@ class ViewChecksumsTest {
     private static final EntityTypeKey<String> KEY = EntityTypeKey.create(String.class, "Article");
     private static final View<Tags, List<String>> VIEW =
             View.of(KEY, "tags", 1, (id, tags) -> List.of(View.row(Key.of(id), tags.all())));
-    private static final ViewFunctions FUNCTIONS = new ViewFunctions(List.of(VIEW), CODEC, id -> new Article());
+    private static final ViewFunctions FUNCTIONS = new ViewFunctions(List.of(VIEW), CODEC, _ -> new Article());
     private static final Tags STATE = new Tags(List.of("blue"));
 
     record Tags(List<String> all) {}
@@ -45,12 +45,12 @@ class ViewChecksumsTest {
 
         @Override
         protected CommandHandler<String, String, Tags> commandHandler() {
-            return (tags, command) -> Effect().none();
+            return (_, _) -> Effect().none();
         }
 
         @Override
         protected EventHandler<Tags, String> eventHandler() {
-            return (tags, event) -> tags;
+            return (tags, _) -> tags;
         }
     }
 
@@ -81,9 +81,9 @@ class ViewChecksumsTest {
                 KEY,
                 "other",
                 1,
-                (id, tags) -> List.of(View.row(Key.of(1), tags.all()), View.row(Key.of(2), tags.all())));
+                (_, tags) -> List.of(View.row(Key.of(1), tags.all()), View.row(Key.of(2), tags.all())));
 
-        var values = new ViewFunctions(List.of(VIEW, other), CODEC, id -> new Article())
+        var values = new ViewFunctions(List.of(VIEW, other), CODEC, _ -> new Article())
                 .rowsOfStored("a", () -> CODEC.rest(STATE))
                 .values();
 

@@ -33,8 +33,11 @@ public final class ProtocolVersion {
     /** Uitto 0.8: a read index that a follower requests, procedures. */
     public static final int EIGHTH = 8;
 
+    /** Uitto 0.9: idempotency keys that have an owner, store no command, and outlive an erasure. */
+    public static final int NINTH = 9;
+
     /** The latest version that this node supports. */
-    public static final int PRESENT = EIGHTH;
+    public static final int PRESENT = NINTH;
 
     private ProtocolVersion() {}
 }

@@ -256,7 +256,7 @@ class JsonOutputTest {
         for (String when : List.of("at first", "again")) {
             JsonNode done = read("upgrade", run("upgrade", "--yes", "--json")).getFirst();
             assertEquals("done", result(done), when);
-            assertEquals(8, done.get("agreed_version").asInt(), when);
+            assertEquals(9, done.get("agreed_version").asInt(), when);
         }
     }
 }

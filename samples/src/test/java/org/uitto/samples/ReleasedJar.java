@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Assumptions;
 public final class ReleasedJar {
     /** The commits of the releases, starting with 0.1; see {@code .ci/releases}. */
     private static final List<String> COMMITS =
-            List.of("f7334c7", "d2afdaf8", "1e197c8f", "ad899486", "aa323464", "b9734340", "02a40c36");
+            List.of("f7334c7", "d2afdaf8", "1e197c8f", "ad899486", "aa323464", "b9734340", "02a40c36", "faf5446c");
 
     /** The minor version of the last release. */
     public static final int LAST = COMMITS.size();

@@ -20,7 +20,7 @@ import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 
 /**
- * {@code upgrade} rules out a downgrade to release 0.1 (commit f7334c7). It is refused until all nodes are updated, and
+ * {@code upgrade} rules out a downgrade to the last release. It is refused until all nodes are updated, and
  * is final afterwards.
  */
 @Tag("thorough")
@@ -28,7 +28,7 @@ import org.uitto.laboratory.cluster.SampleActor;
 class UpgradeProcessesTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    private final String released = ReleasedJar.path();
+    private final String released = ReleasedJar.path(ReleasedJar.LAST);
 
     private static CommandRun run(LocalCluster cluster, String... command) {
         return CommandRun.of(Stream.concat(
@@ -93,7 +93,7 @@ class UpgradeProcessesTest {
             CommandRun refused = run(cluster, "upgrade", "--yes");
             assertEquals(1, refused.exitCode());
             assertEquals(
-                    "Refused, and nothing has changed: Nodes [a] do not support version 8 yet. Update them first.",
+                    "Refused, and nothing has changed: Nodes [a] do not support version 9 yet. Update them first.",
                     refused.err().strip());
             runFrom(cluster, "a", LocalCluster.OWN_CLASS_PATH);
             awaitHealthy(cluster);
@@ -104,9 +104,9 @@ class UpgradeProcessesTest {
 
             assertEquals(0, run(cluster, "upgrade").exitCode());
             CommandRun done = runUntil(cluster, run -> run.exitCode() == 0, "upgrade", "--yes");
-            assertEquals("counter has agreed on version 8.", done.lastLine());
-            assertTrue(run(cluster, "status", "--json").out().contains("\"agreed_version\":8"));
-            assertEquals("10", releasedClient(cluster, "counter", "add", "5"), "clients of 0.1 keep working");
+            assertEquals("counter has agreed on version 9.", done.lastLine());
+            assertTrue(run(cluster, "status", "--json").out().contains("\"agreed_version\":9"));
+            assertEquals("10", releasedClient(cluster, "counter", "add", "5"), "released clients keep working");
             releasedClient(cluster, "status");
             releasedClient(cluster, "members", "list");
 

@@ -178,11 +178,11 @@ class WireLayoutTest {
                 new PeerEnvelope(
                         group, START, "n1:7", heartbeat, SenderGroupAndVersion.declaring(Optional.of(identity))),
                 PEER_ENVELOPE,
-                "67726f75f0" + "5500000000000000" + "878000" + "0d0c0b0a" + "7700000000000000" + "08" + rest);
+                "67726f75f0" + "5500000000000000" + "878000" + "0d0c0b0a" + "7700000000000000" + "09" + rest);
         check.golden(
                 new PeerEnvelope(group, START, "n1:7", heartbeat, SenderGroupAndVersion.declaring(Optional.empty())),
                 PEER_ENVELOPE,
-                "67726f75f0" + "5500000000000000" + "878000" + "0d0c0b0a" + "0000000000000000" + "08" + rest);
+                "67726f75f0" + "5500000000000000" + "878000" + "0d0c0b0a" + "0000000000000000" + "09" + rest);
         Input asVersion01 = new Input(HexFormat.of().parseHex("5500000000000000" + "8700" + "0d0c0b0a"));
         assertEquals(START, LogLayout.readStart(asVersion01));
     }

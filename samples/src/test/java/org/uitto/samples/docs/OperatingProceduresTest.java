@@ -41,7 +41,7 @@ class OperatingProceduresTest {
 
     @Test
     void anUpgradeAndACorruptJournalLoseNoWrite() throws IOException {
-        checkout.append("config/cluster.conf", "uitto.raft.initial-protocol-version = 7");
+        checkout.append("config/cluster.conf", "uitto.raft.initial-protocol-version = 8");
         start(NODES);
         follow("deployment", "counter add 5");
         follow("upgrade", "upgrade --yes");

@@ -160,6 +160,7 @@ final class StatusTable {
             case 6 -> "0.6";
             case 7 -> "0.7";
             case 8 -> "0.8";
+            case 9 -> "0.9";
             default -> "?";
         };
     }

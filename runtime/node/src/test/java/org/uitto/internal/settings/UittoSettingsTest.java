@@ -51,11 +51,11 @@ class UittoSettingsTest {
     void acceptsOnlyKnownInitialVersions() throws IOException {
         String path = "uitto.raft.initial-protocol-version";
         assertEquals(2, UittoSettings.of(config(path + " = 2"), "system").initialVersion());
-        for (String wrong : List.of("0", "9", "0.3", "latest")) {
+        for (String wrong : List.of("0", "10", "0.3", "latest")) {
             assertRefused(
                     path + " = " + wrong,
                     path + " ($FILE: 5): \"" + wrong
-                            + "\" is not a protocol version that this Uitto version supports. Set it to auto, or to a whole number from 1 to 8; see docs/reference/earlier-versions.md.");
+                            + "\" is not a protocol version that this Uitto version supports. Set it to auto, or to a whole number from 1 to 9; see docs/reference/earlier-versions.md.");
         }
     }
 

@@ -45,6 +45,8 @@ final class StatusCodec {
     private static final int MEMORY_LIMIT = 3;
     private static final int FAILED_COUNT = 4;
     private static final int FAILED_ENTITY = 5;
+    private static final int AGREED_VERSION = 6;
+    private static final int SUPPORTED_VERSION = 7;
     private static final int VERSIONS_CHECKED = 20;
     private static final int OLD_VERSION = 21;
     private static final int VIEW = 30;
@@ -70,7 +72,6 @@ final class StatusCodec {
     // The tags of an old version.
     private static final int CLASS_NAME = 1;
     private static final int PLACE = 2;
-    private static final int AGREED_VERSION = 6;
 
     // The tags of a failed entity.
     private static final int ENTITY_ID = 1;
@@ -135,6 +136,10 @@ final class StatusCodec {
         if (PaddedNumber.isFull(status.group().configurationIndex(), agreed)) {
             fields.addNumber(AGREED_VERSION, agreed);
         }
+        int supported = status.group().version();
+        if (PaddedNumber.isFull(status.group().incarnation(), supported)) {
+            fields.addNumber(SUPPORTED_VERSION, supported);
+        }
         fields.addFlag(VERSIONS_CHECKED, status.oldVersions().isComplete());
         for (OldVersions.Use use : status.oldVersions().found()) {
             fields.addNested(
@@ -169,9 +174,7 @@ final class StatusCodec {
     static ReplicaStatus readTagged(Input input, KryoLimits limits) {
         GroupStatus fixed = readGroup(input, limits);
         TaggedFields fields = TaggedFields.read(input);
-        GroupStatus group = fields.number(AGREED_VERSION)
-                .map(version -> withAgreedVersion(fixed, version.intValue()))
-                .orElse(fixed);
+        GroupStatus group = withVersions(fixed, fields);
         List<FailedEntities.Failure> named = fields.nested(FAILED_ENTITY).stream()
                 .map(each -> new FailedEntities.Failure(
                         each.text(ENTITY_ID).orElse(""),
@@ -239,7 +242,9 @@ final class StatusCodec {
         return new OldVersions(fields.flag(VERSIONS_CHECKED) && known.size() == all.size(), known);
     }
 
-    private static GroupStatus withAgreedVersion(GroupStatus group, int version) {
+    /** Returns {@code group} with the protocol versions that did not fit into their {@link PaddedNumber}. */
+    private static GroupStatus withVersions(GroupStatus group, TaggedFields fields) {
+        Configuration members = group.configuration();
         return new GroupStatus(
                 group.group(),
                 group.node(),
@@ -250,13 +255,16 @@ final class StatusCodec {
                 group.leader(),
                 group.log(),
                 group.disk(),
-                group.configuration().speaking(version),
+                fields.number(AGREED_VERSION)
+                        .map(Long::intValue)
+                        .map(members::speaking)
+                        .orElse(members),
                 group.configurationIndex(),
                 group.peers(),
                 group.transferTarget(),
                 group.quiescent(),
                 group.trouble(),
-                group.version());
+                fields.number(SUPPORTED_VERSION).map(Long::intValue).orElse(group.version()));
     }
 
     private static void writeReplica(Output output, ReplicaStatus status) {

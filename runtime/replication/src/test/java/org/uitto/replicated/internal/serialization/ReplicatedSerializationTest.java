@@ -538,31 +538,47 @@ class ReplicatedSerializationTest {
         assertFalse(OlderPeers.shouldRequestFields(halted(3, 3)));
     }
 
-    @Test
-    void theAgreedVersionSurvivesALongLog() throws KryoSerializationException {
+    /** Returns the status of a leader whose node and group both have protocol {@code version}. */
+    private static ReplicaStatus leading(int version, long incarnation, long configurationIndex) {
         GroupStatus group = leading().group();
-        ReplicaStatus status = new ReplicaStatus(
+        return new ReplicaStatus(
                 new GroupStatus(
                         group.group(),
                         group.node(),
-                        group.incarnation(),
+                        incarnation,
                         group.role(),
                         group.term(),
                         group.votedFor(),
                         group.leader(),
                         group.log(),
                         group.disk(),
-                        group.configuration().speaking(5),
-                        1L << 35,
+                        group.configuration().speaking(version),
+                        configurationIndex,
                         group.peers(),
                         group.transferTarget(),
                         group.quiescent(),
                         Optional.empty(),
-                        5),
+                        version),
                 1,
                 false,
                 0,
                 "");
+    }
+
+    @Test
+    void theSupportedVersionSurvivesManyRestarts() throws KryoSerializationException {
+        ReplicaStatus status = leading(9, 128, 1);
+
+        ReplicaStatus untagged = (ReplicaStatus) read(155, hexOf(status));
+
+        assertEquals(8, untagged.group().version());
+        assertTrue(OlderPeers.shouldRequestFields(untagged));
+        assertEquals(new TaggedStatus(status), read(511, hexOf(new TaggedStatus(status))));
+    }
+
+    @Test
+    void theAgreedVersionSurvivesALongLog() throws KryoSerializationException {
+        ReplicaStatus status = leading(5, 1, 1L << 35);
 
         ReplicaStatus untagged = (ReplicaStatus) read(155, hexOf(status));
 

@@ -2,7 +2,9 @@ package org.uitto.tools.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -22,7 +24,6 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.uitto.concurrent.internal.StageFailures;
-import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.terminal.LineEscaper;
 
@@ -52,11 +53,11 @@ public final class ConsoleServer implements AutoCloseable {
             return new Response(
                     status,
                     "application/json",
-                    new JsonLine().put("error", message).toString());
+                    jsonObject().put("error", message).toString());
         }
     }
 
-    private final Map<String, Function<QueryString, JsonLine>> endpoints;
+    private final Map<String, Function<QueryString, ObjectNode>> endpoints;
     private final HttpServer server;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final String secret;
@@ -68,7 +69,7 @@ public final class ConsoleServer implements AutoCloseable {
      * @param endpoints the sources of data by path. They may block, and throw an {@link IllegalArgumentException} for invalid input
      * @throws SettingsRefused if the port cannot be bound
      */
-    public ConsoleServer(int port, Map<String, Function<QueryString, JsonLine>> endpoints) {
+    public ConsoleServer(int port, Map<String, Function<QueryString, ObjectNode>> endpoints) {
         this.endpoints = Map.copyOf(endpoints);
         byte[] random = new byte[16];
         new SecureRandom().nextBytes(random);
@@ -121,7 +122,7 @@ public final class ConsoleServer implements AutoCloseable {
             return Response.error(405, "The console is read-only, and accepts only GET.");
         }
         String path = exchange.getRequestURI().getRawPath();
-        Function<QueryString, JsonLine> endpoint = endpoints.get(path);
+        Function<QueryString, ObjectNode> endpoint = endpoints.get(path);
         if (endpoint == null) {
             return file(PAGES.contains(path) ? "/console/index.html" : path);
         }
@@ -135,7 +136,7 @@ public final class ConsoleServer implements AutoCloseable {
                 new QueryString(requireNonNullElse(exchange.getRequestURI().getRawQuery(), "")));
     }
 
-    private static Response data(Function<QueryString, JsonLine> endpoint, QueryString query) {
+    private static Response data(Function<QueryString, ObjectNode> endpoint, QueryString query) {
         try {
             return new Response(
                     200,

@@ -1,5 +1,8 @@
 package org.uitto.tools.journal;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -13,7 +16,6 @@ import org.uitto.journal.EncodedEvent;
 import org.uitto.journal.segment.JournalRecord;
 import org.uitto.journal.segment.RecordType;
 import org.uitto.text.internal.NameSuggester;
-import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.terminal.LinePrinter;
 
 /** Prints journal records, each as one line of JSON. */
@@ -59,7 +61,7 @@ final class RecordLines implements AutoCloseable {
             return;
         }
         hasPrinted = true;
-        JsonLine line = new JsonLine()
+        ObjectNode line = jsonObject()
                 .put("segment", found.segment())
                 .put("offset", found.offset())
                 .put("type", found.type().name().toLowerCase(Locale.ROOT));
@@ -67,7 +69,7 @@ final class RecordLines implements AutoCloseable {
         if (found.type() == RecordType.EVENTS) {
             line.put("firstSequenceNr", found.firstSequenceNr())
                     .put("lastSequenceNr", found.lastSequenceNr())
-                    .put("events", events(found));
+                    .putPOJO("events", events(found));
         } else if (found.type() == RecordType.STATE) {
             line.put("highestSequenceNr", found.lastSequenceNr()).put("deletedTo", found.deletedTo());
         }
@@ -95,8 +97,8 @@ final class RecordLines implements AutoCloseable {
                                         .orElse(""));
     }
 
-    private List<JsonLine> events(JournalRecord found) {
-        List<JsonLine> events = new ArrayList<>();
+    private List<ObjectNode> events(JournalRecord found) {
+        List<ObjectNode> events = new ArrayList<>();
         String owner = found.persistenceId().orElse("?");
         EncodedEvent.readAll(owner, found.firstSequenceNr(), found.payload().duplicate(), event -> {
             if (event.sequenceNr() >= selection.from && event.sequenceNr() <= selection.to) {
@@ -106,14 +108,14 @@ final class RecordLines implements AutoCloseable {
         return events;
     }
 
-    private JsonLine event(EncodedEvent event) {
-        JsonLine json = new JsonLine()
+    private ObjectNode event(EncodedEvent event) {
+        ObjectNode json = jsonObject()
                 .put("sequenceNr", event.sequenceNr())
                 .put("timestamp", event.timestamp())
                 .put("serializerId", event.payload().serializerId())
                 .put("manifest", event.payload().manifest());
         if (!event.tags().isEmpty()) {
-            json.put("tags", new TreeSet<>(event.tags()));
+            json.putPOJO("tags", new TreeSet<>(event.tags()));
         }
         byte[] payload = event.payload().toArray();
         json.put("payloadBytes", payload.length);

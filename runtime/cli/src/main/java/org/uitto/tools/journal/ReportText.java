@@ -1,11 +1,13 @@
 package org.uitto.tools.journal;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
 import java.util.Locale;
 import org.uitto.journal.segment.JournalFinding;
 import org.uitto.journal.segment.JournalRepair;
 import org.uitto.journal.segment.JournalReport;
-import org.uitto.tools.commandline.JsonLine;
 
 /** Prints the findings of a journal inspection, as text or JSON. */
 final class ReportText {
@@ -57,19 +59,19 @@ final class ReportText {
     }
 
     static void json(PrintWriter out, JournalReport report) {
-        out.println(new JsonLine()
+        out.println(jsonObject()
                 .put("sound", report.isSound())
                 .put("segments", report.segmentCount())
                 .put("bytes", report.readBytes())
                 .put("events", report.eventCount())
                 .put("persistenceIds", report.persistenceIds())
-                .put(
+                .putPOJO(
                         "findings",
                         report.findings().stream().map(ReportText::json).toList()));
     }
 
-    private static JsonLine json(JournalFinding finding) {
-        JsonLine json = RepairJson.location(finding);
+    private static ObjectNode json(JournalFinding finding) {
+        ObjectNode json = RepairJson.location(finding);
         finding.events().ifPresent(events -> RepairJson.putRange(json, events));
         return json.put("what", finding.what());
     }

@@ -1,5 +1,9 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+import static org.uitto.tools.commandline.OutputFormat.jsonStrings;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -12,47 +16,46 @@ import org.uitto.backup.BackupReport;
 import org.uitto.backup.BackupSummary;
 import org.uitto.backup.GroupBackup;
 import org.uitto.backup.Restored;
-import org.uitto.tools.commandline.JsonLine;
 
 /** Renders the results of backup and restore as JSON. */
 final class BackupJson {
     private BackupJson() {}
 
-    static JsonLine created(Path file, BackupReport report, boolean isComplete) {
-        return new JsonLine()
-                .put("file", file)
+    static ObjectNode created(Path file, BackupReport report, boolean isComplete) {
+        return jsonObject()
+                .put("file", file.toString())
                 .put("result", isComplete ? "done" : "partly-done")
                 .put("bytes", report.lengthBytes())
-                .put("groups", groups(report.contents()))
-                .put("whole_again", report.wholeAgain())
-                .put("failed", report.failed())
-                .put("silent", report.silent())
+                .putPOJO("groups", groups(report.contents()))
+                .putPOJO("whole_again", report.wholeAgain())
+                .putPOJO("failed", report.failed())
+                .putPOJO("silent", report.silent())
                 .put("reason", "");
     }
 
-    static JsonLine failed(Path file, String reason) {
-        return new JsonLine()
-                .put("file", file)
+    static ObjectNode failed(Path file, String reason) {
+        return jsonObject()
+                .put("file", file.toString())
                 .put("result", "failed")
-                .put("bytes", null)
-                .put("groups", List.of())
-                .put("whole_again", List.of())
-                .put("failed", Map.of())
-                .put("silent", List.of())
+                .putNull("bytes")
+                .putPOJO("groups", List.of())
+                .putPOJO("whole_again", List.of())
+                .putPOJO("failed", Map.of())
+                .putPOJO("silent", List.of())
                 .put("reason", reason);
     }
 
-    private static List<JsonLine> groups(BackupSummary summary) {
+    private static List<ObjectNode> groups(BackupSummary summary) {
         return summary.groups().stream()
-                .map(group -> group(group).put("parts", summary.parts().getOrDefault(group.name(), List.of())))
+                .map(group -> group(group).putPOJO("parts", summary.parts().getOrDefault(group.name(), List.of())))
                 .toList();
     }
 
-    private static JsonLine group(GroupBackup group) {
-        return new JsonLine()
+    private static ObjectNode group(GroupBackup group) {
+        return jsonObject()
                 .put("group", group.name())
-                .put("voters", new TreeSet<>(group.voters()))
-                .put("after_index", group.after().map(after -> after.index()))
+                .putPOJO("voters", new TreeSet<>(group.voters()))
+                .put("after_index", group.after().map(after -> after.index()).orElse(null))
                 .put("last_index", group.last().index())
                 .put("snapshot_bytes", group.snapshotBytes())
                 .put("entries", group.entryCount())
@@ -60,48 +63,53 @@ final class BackupJson {
     }
 
     /** Renders the contents of a backup and of its base backups. */
-    static JsonLine preview(BackupChain backup) {
-        List<JsonLine> files = backup.files().stream()
+    static ObjectNode preview(BackupChain backup) {
+        List<ObjectNode> files = backup.files().stream()
                 .map(file -> {
                     BackupSummary summary =
                             backup.summaries().get(backup.files().indexOf(file));
-                    return new JsonLine()
-                            .put("file", file)
+                    return jsonObject()
+                            .put("file", file.toString())
                             .put("cluster", summary.label().cluster())
-                            .put("begun", summary.label().begun())
-                            .put("goes_on_from", summary.label().before().map(BackupLabel.Before::fileName))
-                            .put("groups", groups(summary))
-                            .put("unlisted", summary.unlisted());
+                            .put("begun", summary.label().begun().toString())
+                            .put(
+                                    "goes_on_from",
+                                    summary.label()
+                                            .before()
+                                            .map(BackupLabel.Before::fileName)
+                                            .orElse(null))
+                            .putPOJO("groups", groups(summary))
+                            .putPOJO("unlisted", summary.unlisted());
                 })
                 .toList();
-        return new JsonLine()
+        return jsonObject()
                 .put("result", "preview")
-                .put("groups", BackupText.restored(backup))
-                .put("left_out", BackupText.omitted(backup))
-                .put("files", files);
+                .putPOJO("groups", BackupText.restored(backup))
+                .putPOJO("left_out", BackupText.omitted(backup))
+                .putPOJO("files", files);
     }
 
-    static JsonLine restored(Restored restored, List<String> others, Optional<Instant> point) {
-        return new JsonLine()
+    static ObjectNode restored(Restored restored, List<String> others, Optional<Instant> point) {
+        return jsonObject()
                 .put("result", "done")
-                .put("point", point)
+                .put("point", point.map(Object::toString).orElse(null))
                 .put("node", restored.node())
-                .put("groups", restored.actors())
-                .put("others", others)
-                .put("folders", restored.folders())
-                .put("elsewhere", restored.elsewhere())
+                .putPOJO("groups", restored.actors())
+                .putPOJO("others", others)
+                .putPOJO("folders", jsonStrings(restored.folders()))
+                .putPOJO("elsewhere", restored.elsewhere())
                 .put("reason", "");
     }
 
-    static JsonLine refused(String reason) {
-        return new JsonLine()
+    static ObjectNode refused(String reason) {
+        return jsonObject()
                 .put("result", "refused")
-                .put("point", null)
-                .put("node", null)
-                .put("groups", List.of())
-                .put("others", List.of())
-                .put("folders", List.of())
-                .put("elsewhere", Map.of())
+                .putNull("point")
+                .putNull("node")
+                .putPOJO("groups", List.of())
+                .putPOJO("others", List.of())
+                .putPOJO("folders", List.of())
+                .putPOJO("elsewhere", Map.of())
                 .put("reason", reason);
     }
 }

@@ -1,5 +1,8 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+import static org.uitto.tools.commandline.OutputFormat.jsonStrings;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -17,7 +20,6 @@ import org.uitto.balance.MoveOutcome;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.tools.commandline.ExitCode;
-import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.operations.ArgumentTypes.NewMember;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -193,12 +195,18 @@ public final class BalanceCommand extends ClusterCommand {
      * @param move null if the result is not about one group
      */
     private void printJson(@Nullable Move move, String result, String reason) {
-        printJson(() -> new JsonLine()
+        printJson(() -> jsonObject()
                 .put("group", move == null ? null : move.group())
                 .put("result", result)
-                .put("coming", move == null ? null : move.coming().keySet())
-                .put("leaving", move == null ? null : move.leaving())
-                .put("leader", move == null ? null : move.leader())
+                .putPOJO(
+                        "coming",
+                        move == null ? null : jsonStrings(move.coming().keySet()))
+                .putPOJO("leaving", move == null ? null : jsonStrings(move.leaving()))
+                .put(
+                        "leader",
+                        move == null
+                                ? null
+                                : move.leader().map(Object::toString).orElse(null))
                 .put("reason", reason));
     }
 

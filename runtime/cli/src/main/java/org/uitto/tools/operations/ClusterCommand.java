@@ -1,9 +1,9 @@
 package org.uitto.tools.operations;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
-import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.commandline.OutputFormat;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -28,7 +28,7 @@ abstract class ClusterCommand implements Callable<Integer> {
         format.printText(out(), text);
     }
 
-    final void printJson(Supplier<JsonLine> line) {
+    final void printJson(Supplier<ObjectNode> line) {
         format.printJson(out(), line);
     }
 

@@ -1,5 +1,8 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -9,7 +12,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.Raft;
 import org.uitto.tools.commandline.ApplicationSettings;
 import org.uitto.tools.commandline.ExitCode;
-import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.commandline.SettingsRefused;
 import org.uitto.tools.console.ConsoleServer;
 import org.uitto.tools.console.QueryString;
@@ -57,17 +59,17 @@ public final class ConsoleCommand implements Callable<Integer> {
         ConsoleMonitor monitor = new ConsoleMonitor(Raft.get(system), cluster.timeout());
         ConsoleEntities entities = new ConsoleEntities(system, monitor);
         ConsoleSql sql = new ConsoleSql(system, monitor, sqlBytes);
-        JsonLine session = new JsonLine()
-                .put("contacts", Raft.get(system).operations().contacts())
-                .put("program", program())
-                .put(
+        ObjectNode session = jsonObject()
+                .putPOJO("contacts", Raft.get(system).operations().contacts())
+                .putPOJO("program", program())
+                .putPOJO(
                         "options",
                         cluster.configFile()
                                 .map(file -> List.of("--config", file.toString()))
                                 .orElse(List.of()));
         CountDownLatch terminated = new CountDownLatch(1);
         system.classicSystem().registerOnTermination((Runnable) terminated::countDown);
-        Map<String, Function<QueryString, JsonLine>> endpoints = Map.ofEntries(
+        Map<String, Function<QueryString, ObjectNode>> endpoints = Map.ofEntries(
                 Map.entry("/api/session", _ -> session),
                 Map.entry("/api/status", _ -> monitor.status()),
                 Map.entry("/api/messages", _ -> monitor.messages()),

@@ -1,5 +1,8 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +30,6 @@ import org.uitto.entity.internal.rebuild.FailedEntityException;
 import org.uitto.kryo.StoredValue;
 import org.uitto.log.GroupId;
 import org.uitto.log.ProtocolVersion;
-import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.console.ConsoleServer;
 import org.uitto.tools.console.QueryString;
 
@@ -57,46 +59,46 @@ final class ConsoleEntities {
     }
 
     /** Counts all types in parallel. One that is unavailable gets an error. */
-    JsonLine types() {
+    ObjectNode types() {
         ClusterView view = monitor.view();
-        List<CompletableFuture<JsonLine>> types = TypeScans.typesIn(view).stream()
+        List<CompletableFuture<ObjectNode>> types = TypeScans.typesIn(view).stream()
                 .map(type -> limited(CompletableFuture.completedFuture(type)
                                 .thenCompose(name -> login(keyOf(view, name, ProtocolVersion.FOURTH)))
                                 .thenCompose(EntityExport::count))
-                        .thenApply(count -> new JsonLine().put("count", count))
-                        .exceptionally(failure -> new JsonLine().put("error", ConsoleServer.describe(failure)))
+                        .thenApply(count -> jsonObject().put("count", count))
+                        .exceptionally(failure -> jsonObject().put("error", ConsoleServer.describe(failure)))
                         .thenApply(line -> line.put("name", type)))
                 .toList();
-        return new JsonLine()
-                .put("types", types.stream().map(CompletableFuture::join).toList());
+        return jsonObject()
+                .putPOJO("types", types.stream().map(CompletableFuture::join).toList());
     }
 
-    JsonLine ids(QueryString request) {
+    ObjectNode ids(QueryString request) {
         EntityTypeKey<?> key = keyOf(request, ProtocolVersion.FOURTH);
         await(login(key));
         EntityPage page = await(sharding.entityIds(key, request.optional("after"), PAGE_SIZE, timeout));
-        return new JsonLine()
-                .put("ids", page.entityIds())
-                .put("previews", previews(key, page.entityIds()))
-                .put("next", page.next());
+        return jsonObject()
+                .putPOJO("ids", page.entityIds())
+                .putPOJO("previews", previews(key, page.entityIds()))
+                .put("next", page.next().orElse(null));
     }
 
     /** Returns the owner of a unique key as a page of {@link #ids}. */
-    JsonLine owner(QueryString request) {
+    ObjectNode owner(QueryString request) {
         EntityTypeKey<?> key = keyOf(request, ProtocolVersion.SIXTH);
         request.required("key");
         List<String> ids = new UniqueKeySearch(EntityInspection.constraintsOf(system, key), timeout)
                 .ownerOf(request.required("unique"), request.all("key")).stream()
                         .toList();
-        return new JsonLine()
-                .put("ids", ids)
-                .put("previews", previews(key, ids))
-                .put("next", null)
+        return jsonObject()
+                .putPOJO("ids", ids)
+                .putPOJO("previews", previews(key, ids))
+                .putNull("next")
                 .put("hint", UniqueKeySearch.HINT);
     }
 
     /** Returns those that are read in time, so that large states or an unavailable group do not cost the list. */
-    private List<JsonLine> previews(EntityTypeKey<?> key, List<String> ids) {
+    private List<ObjectNode> previews(EntityTypeKey<?> key, List<String> ids) {
         if (ClusterOptions.refusal(monitor.view(), key, ProtocolVersion.FIFTH).isPresent()) {
             return List.of();
         }
@@ -112,21 +114,21 @@ final class ConsoleEntities {
     }
 
     /** Returns a pending message as the {@code json} of a view's row, which only groups of entities write, and as {@code text}. */
-    JsonLine messageContent(QueryString request) {
+    ObjectNode messageContent(QueryString request) {
         ClusterView view = monitor.view();
         GroupId group = new GroupId(request.required("group"));
         view.notFoundMessage(group).ifPresent(reason -> {
             throw new IllegalArgumentException(reason);
         });
         if (UpgradePlan.agreedVersion(view, group) < ProtocolVersion.SEVENTH) {
-            return new JsonLine()
+            return jsonObject()
                     .put(
                             "text",
                             "Showing the content needs protocol version 7. Update all nodes, then run \"uitto upgrade\".");
         }
         Pair<byte[], String> content =
                 await(Raft.get(system).operations().messages().content(group.value(), request.required("id"), timeout));
-        return new JsonLine()
+        return jsonObject()
                 .put("text", content.second())
                 .put(
                         "json",
@@ -134,33 +136,35 @@ final class ConsoleEntities {
                                 .filter(_ -> content.first().length > 0)
                                 .map(type -> await(
                                         EntityInspection.exportOf(system, EntityTypeKey.create(Object.class, type))
-                                                .value(content.first()))));
+                                                .value(content.first())))
+                                .orElse(null));
     }
 
-    JsonLine entity(QueryString request) {
+    ObjectNode entity(QueryString request) {
         EntityTypeKey<?> key = keyOf(request, ProtocolVersion.FIFTH);
         Optional<String> line = await(EntityInspection.exportOf(system, key).state(request.required("id")));
         if (line.orElse("").length() > MAX_STATE_CHARS) {
             throw new IllegalStateException(
                     "The state is too large for a browser. Read it with \"uitto export " + key.name() + "\".");
         }
-        return new JsonLine().put("json", line);
+        return jsonObject().put("json", line.orElse(null));
     }
 
     /** Returns the state before the event on which an entity has failed, or its current state if it has recovered. */
-    JsonLine lastGoodState(QueryString request) {
+    ObjectNode lastGoodState(QueryString request) {
         EntityInspection inspection = EntityInspection.of(system, keyOf(request, ProtocolVersion.FOURTH));
         try {
-            return new JsonLine().put("json", await(inspection.state(request.required("id"))));
+            return jsonObject()
+                    .put("json", await(inspection.state(request.required("id"))).orElse(null));
         } catch (CompletionException e) {
             if (e.getCause() instanceof FailedEntityException failed) {
-                return new JsonLine().put("json", failed.lastGoodState());
+                return jsonObject().put("json", failed.lastGoodState().orElse(null));
             }
             throw e;
         }
     }
 
-    JsonLine events(QueryString request) {
+    ObjectNode events(QueryString request) {
         String skip = request.optional("skip").orElse("0");
         if (!skip.matches("\\d{1,15}")) {
             throw new IllegalArgumentException(
@@ -173,12 +177,12 @@ final class ConsoleEntities {
                         .drop(first)
                         .take(PAGE_SIZE + 1L),
                 timeout.plus(HISTORY_TIME));
-        return new JsonLine()
-                .put("lines", lines.stream().limit(PAGE_SIZE).toList())
+        return jsonObject()
+                .putPOJO("lines", lines.stream().limit(PAGE_SIZE).toList())
                 .put("next", lines.size() > PAGE_SIZE ? first + PAGE_SIZE : null);
     }
 
-    JsonLine rows(QueryString request) {
+    ObjectNode rows(QueryString request) {
         EntityTypeKey<?> key = keyOf(request, ProtocolVersion.FIFTH);
         EntityExport export = await(login(key));
         ViewQuery<StoredValue> all = sharding.query(key, request.required("view"), timeout)
@@ -188,13 +192,13 @@ final class ConsoleEntities {
                 .page(PAGE_SIZE, request.optional("cursor"), timeout)
                 .toCompletableFuture()
                 .join();
-        return new JsonLine()
-                .put("lines", collect(export.rows(Source.from(page.rows())).mapConcat(ExportPage::lines), timeout))
-                .put(
+        return jsonObject()
+                .putPOJO("lines", collect(export.rows(Source.from(page.rows())).mapConcat(ExportPage::lines), timeout))
+                .putPOJO(
                         "previews",
                         previews(
                                 key, page.rows().stream().map(ViewRow::entityId).toList()))
-                .put("next", page.next());
+                .put("next", page.next().orElse(null));
     }
 
     private ViewQuery<StoredValue> select(ViewQuery<StoredValue> all, QueryString request) {

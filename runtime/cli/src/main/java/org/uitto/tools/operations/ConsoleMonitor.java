@@ -1,5 +1,8 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +27,6 @@ import org.uitto.log.GroupId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.MessageStatus;
 import org.uitto.tools.commandline.DaemonThreads;
-import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.console.ConsoleServer;
 import org.uitto.tools.operations.Finding.Kind;
 
@@ -40,9 +42,9 @@ final class ConsoleMonitor {
 
     private static final int MESSAGES_PER_KIND = 20;
 
-    private record Sample(TimestampedClusterView cluster, JsonLine json, long nanos) {}
+    private record Sample(TimestampedClusterView cluster, ObjectNode json, long nanos) {}
 
-    private record Backlog(List<JsonLine> groups, List<Finding> findings, Set<GroupId> led, long nanos) {}
+    private record Backlog(List<ObjectNode> groups, List<Finding> findings, Set<GroupId> led, long nanos) {}
 
     private final Raft raft;
     private final Duration timeout;
@@ -74,13 +76,13 @@ final class ConsoleMonitor {
         return view;
     }
 
-    JsonLine status() {
+    ObjectNode status() {
         Sample sample = recent().join();
-        return new JsonLine().put("age_ms", since(sample.nanos()).toMillis()).put("cluster", sample.json());
+        return jsonObject().put("age_ms", since(sample.nanos()).toMillis()).putPOJO("cluster", sample.json());
     }
 
-    JsonLine messages() {
-        return new JsonLine().put("groups", readBacklog(view()).groups()).put("limit", MESSAGES_PER_KIND);
+    ObjectNode messages() {
+        return jsonObject().putPOJO("groups", readBacklog(view()).groups()).put("limit", MESSAGES_PER_KIND);
     }
 
     private synchronized CompletableFuture<Sample> recent() {
@@ -118,9 +120,9 @@ final class ConsoleMonitor {
         Sample before = latest;
         TimestampedClusterView earlier =
                 before != null && since(before.nanos()).compareTo(MAX_AGE) < 0 ? before.cluster() : now;
-        JsonLine json = new ConsoleOverview(view, formerGroups(view))
+        ObjectNode json = new ConsoleOverview(view, formerGroups(view))
                 .toJson(findings, GroupRates.of(now, earlier), backups)
-                .put("names", clusterNames(view))
+                .putPOJO("names", clusterNames(view))
                 .put("connections", raft.operations().connections().text());
         Sample sample = new Sample(now, json, nanos);
         latest = sample;
@@ -210,16 +212,17 @@ final class ConsoleMonitor {
     }
 
     private Backlog readBacklog(ClusterView view) {
-        List<JsonLine> groups = new ArrayList<>();
+        List<ObjectNode> groups = new ArrayList<>();
         List<Finding> findings = new ArrayList<>();
         Map<String, CompletableFuture<MessageStatus>> replies = new TreeMap<>();
         SharedTypes types = view.sharedTypes();
         for (GroupId group : view.groupsAndParts()) {
             GroupId holder = types.logOf(group).orElse(group);
             if (view.leader(holder).isEmpty()) {
-                groups.add(new JsonLine().put("group", group).put("error", "It has no leader."));
+                groups.add(jsonObject().put("group", group.toString()).put("error", "It has no leader."));
             } else if (types.isUnserved(group)) {
-                groups.add(new JsonLine().put("group", group).put("error", "No responding node runs this type."));
+                groups.add(
+                        jsonObject().put("group", group.toString()).put("error", "No responding node runs this type."));
             } else if (UpgradePlan.agreedVersion(view, holder) >= ProtocolVersion.FOURTH) {
                 replies.put(group.value(), backlogOf(group.value()));
             }
@@ -236,7 +239,7 @@ final class ConsoleMonitor {
                             group + ": " + status.problems().getFirst().error()));
                 }
             } catch (CompletionException e) {
-                groups.add(new JsonLine().put("group", group).put("error", ConsoleServer.describe(e)));
+                groups.add(jsonObject().put("group", group).put("error", ConsoleServer.describe(e)));
                 findings.add(
                         Kind.UNCHECKED.of("The messages of " + group + " are unknown: " + ConsoleServer.describe(e)));
             }

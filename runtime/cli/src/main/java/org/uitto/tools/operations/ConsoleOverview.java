@@ -3,12 +3,15 @@ package org.uitto.tools.operations;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 import static java.util.stream.Collectors.toSet;
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -20,7 +23,7 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.ViewStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.PeerStatus;
-import org.uitto.tools.commandline.JsonLine;
+import org.uitto.tools.commandline.OutputFormat;
 import org.uitto.tools.operations.ClusterView.Replica;
 import org.uitto.tools.operations.Finding.Kind;
 
@@ -32,21 +35,23 @@ import org.uitto.tools.operations.Finding.Kind;
 record ConsoleOverview(ClusterView view, Set<String> formerGroups) {
     private static final int MAX_DETAILS = 100;
 
-    JsonLine toJson(List<Finding> findings, List<GroupRates> groups, Optional<BackupStatus> backups) {
+    ObjectNode toJson(List<Finding> findings, List<GroupRates> groups, Optional<BackupStatus> backups) {
         Map<Kind, List<Finding>> byKind = Stream.concat(findings.stream(), releaseFindings().stream())
                 .distinct()
                 .collect(groupingBy(Finding::kind, TreeMap::new, toList()));
         SharedTypes types = view.sharedTypes();
-        return new JsonLine()
-                .put(
+        return jsonObject()
+                .putPOJO(
                         "findings",
                         byKind.values().stream()
                                 .map(ConsoleOverview::findingsOfKind)
                                 .toList())
-                .put("nodes", nodes())
-                .put("groups", groups.stream().map(rates -> group(rates, types)).toList())
-                .put("views", views())
-                .put(
+                .putPOJO("nodes", nodes())
+                .putPOJO(
+                        "groups",
+                        groups.stream().map(rates -> group(rates, types)).toList())
+                .putPOJO("views", views())
+                .putPOJO(
                         "unique",
                         view.replicas().stream()
                                 .flatMap(replica -> replica.status().views().stream())
@@ -66,25 +71,28 @@ record ConsoleOverview(ClusterView view, Set<String> formerGroups) {
                                         .max()
                                         .orElse(0))
                                 .sum())
-                .put("failed", failedEntities())
-                .put(
+                .putPOJO("failed", failedEntities())
+                .putPOJO(
                         "backup",
-                        backups.map(status -> new JsonLine()
-                                .put(
-                                        "age_ms",
-                                        status.lastPoint().map(_ -> status.age().toMillis()))));
+                        backups.map(status -> jsonObject()
+                                        .put(
+                                                "age_ms",
+                                                status.lastPoint()
+                                                        .map(_ -> status.age().toMillis())
+                                                        .orElse(null)))
+                                .orElse(null));
     }
 
-    private static JsonLine findingsOfKind(List<Finding> findings) {
+    private static ObjectNode findingsOfKind(List<Finding> findings) {
         Kind kind = findings.getFirst().kind();
-        return new JsonLine()
+        return jsonObject()
                 .put("kind", StatusTable.kebabCase(kind))
                 .put("severity", StatusTable.kebabCase(kind.severity))
                 .put("title", kind.title)
                 .put("remedy", kind.remedy)
                 .put("command", kind.command)
                 .put("count", findings.size())
-                .put(
+                .putPOJO(
                         "details",
                         findings.stream().limit(MAX_DETAILS).map(Finding::text).toList());
     }
@@ -119,7 +127,7 @@ record ConsoleOverview(ClusterView view, Set<String> formerGroups) {
         return findings;
     }
 
-    private List<JsonLine> nodes() {
+    private List<ObjectNode> nodes() {
         Map<String, NodeId> ids = new TreeMap<>();
         view.groups().stream()
                 .flatMap(group -> view.members(group).stream())
@@ -130,12 +138,12 @@ record ConsoleOverview(ClusterView view, Set<String> formerGroups) {
         return Stream.concat(view.replies().keySet().stream(), view.unresponsive().stream())
                 .sorted(Comparator.comparing(address -> String.valueOf(ids.get(address))))
                 .map(address -> node(address, byAddress.getOrDefault(address, List.of()))
-                        .put("id", ids.get(address)))
+                        .put("id", Objects.toString(ids.get(address), null)))
                 .toList();
     }
 
-    private JsonLine node(String address, List<Replica> replicas) {
-        return new JsonLine()
+    private ObjectNode node(String address, List<Replica> replicas) {
+        return jsonObject()
                 .put("address", address)
                 .put("up", view.replies().containsKey(address))
                 .put(
@@ -143,7 +151,8 @@ record ConsoleOverview(ClusterView view, Set<String> formerGroups) {
                         replicas.stream()
                                 .findFirst()
                                 .map(replica -> StatusTable.release(
-                                        replica.status().group().version())))
+                                        replica.status().group().version()))
+                                .orElse(null))
                 .put("replicas", replicas.size())
                 .put(
                         "stored",
@@ -162,18 +171,19 @@ record ConsoleOverview(ClusterView view, Set<String> formerGroups) {
                                 .flatMap(replica -> view.asSeenByLeader(replica).stream())
                                 .filter(PeerStatus::isMatchKnown)
                                 .map(PeerStatus::lagEntries)
-                                .max(Comparator.naturalOrder()));
+                                .max(Comparator.naturalOrder())
+                                .orElse(null));
     }
 
-    private JsonLine group(GroupRates rates, SharedTypes types) {
-        return new JsonLine()
-                .put("name", rates.group())
-                .put("type", SliceOwners.typeOf(rates.group().value()))
+    private ObjectNode group(GroupRates rates, SharedTypes types) {
+        return jsonObject()
+                .put("name", rates.group().toString())
+                .put("type", SliceOwners.typeOf(rates.group().value()).orElse(null))
                 .put("is_former", formerGroups.contains(rates.group().value()))
-                .put(
+                .putPOJO(
                         "types",
                         types.in(rates.group()).stream()
-                                .map(type -> new JsonLine()
+                                .map(type -> jsonObject()
                                         .put("name", type.name())
                                         .put(
                                                 "is_former",
@@ -182,12 +192,19 @@ record ConsoleOverview(ClusterView view, Set<String> formerGroups) {
                                         .put("is_served", type.isServed())
                                         .put("notes", type.notes()))
                                 .toList())
-                .put("leader", rates.leader().map(Replica::node))
-                .put("voters", view.members(rates.group()).map(known -> known.voters()))
+                .put(
+                        "leader",
+                        rates.leader().map(Replica::node).map(Object::toString).orElse(null))
+                .putPOJO(
+                        "voters",
+                        view.members(rates.group())
+                                .map(known -> known.voters())
+                                .map(OutputFormat::jsonStrings)
+                                .orElse(null))
                 .put("has_majority", hasMajority(rates.group()))
-                .put("writes", rates.writesPerSecond())
-                .put("lag", rates.slowest().map(PeerStatus::lagEntries))
-                .put("problems", rates.problems());
+                .put("writes", rates.writesPerSecond().orElse(null))
+                .put("lag", rates.slowest().map(PeerStatus::lagEntries).orElse(null))
+                .putPOJO("problems", rates.problems());
     }
 
     /** Returns whether a majority of the voters respond, and have not halted. */
@@ -201,22 +218,22 @@ record ConsoleOverview(ClusterView view, Set<String> formerGroups) {
                 .isPresent();
     }
 
-    private List<JsonLine> views() {
+    private List<ObjectNode> views() {
         return view.worstViews().stream()
                 .map(status -> StatusJson.view(status).put("type", status.entityType()))
                 .toList();
     }
 
     /** Names each entity once, although several replicas report it. */
-    private List<JsonLine> failedEntities() {
-        Map<String, JsonLine> failed = new LinkedHashMap<>();
+    private List<ObjectNode> failedEntities() {
+        Map<String, ObjectNode> failed = new LinkedHashMap<>();
         for (Replica replica : view.replicas()) {
             replica.status()
                     .failuresByGroup()
                     .forEach((group, failures) -> failures.forEach(failure -> failed.putIfAbsent(
                             group + "/" + failure.entityId(),
-                            new JsonLine()
-                                    .put("type", SliceOwners.typeOf(group))
+                            jsonObject()
+                                    .put("type", SliceOwners.typeOf(group).orElse(null))
                                     .put("id", failure.entityId())
                                     .put("error", failure.error()))));
         }

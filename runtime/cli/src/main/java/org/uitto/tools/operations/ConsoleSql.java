@@ -1,5 +1,8 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -13,7 +16,6 @@ import org.uitto.entity.internal.scan.EntityScan;
 import org.uitto.entity.internal.scan.ScanMessage.Format;
 import org.uitto.internal.admin.Deadline;
 import org.uitto.text.internal.Durations;
-import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.console.QueryString;
 import org.uitto.tools.sql.SqlDatabase;
 import org.uitto.tools.sql.SqlDatabase.Field;
@@ -43,30 +45,30 @@ final class ConsoleSql implements AutoCloseable {
         this.limits = new SqlDatabase.Limits(memoryBytes, "--sql-memory", true);
     }
 
-    JsonLine tables() {
+    ObjectNode tables() {
         try (SqlDatabase database = SqlDatabase.open(limits)) {
-            return new JsonLine()
-                    .put(
+            return jsonObject()
+                    .putPOJO(
                             "tables",
                             new SqlCopy(database, system, monitor.view())
                                     .describeAll().entrySet().stream()
-                                            .map(table -> new JsonLine()
+                                            .map(table -> jsonObject()
                                                     .put("name", table.getKey())
-                                                    .put("columns", toJson(table.getValue())))
+                                                    .putPOJO("columns", toJson(table.getValue())))
                                             .toList());
         }
     }
 
-    private static List<JsonLine> toJson(List<Field> fields) {
+    private static List<ObjectNode> toJson(List<Field> fields) {
         return fields.stream()
-                .map(field -> new JsonLine()
+                .map(field -> jsonObject()
                         .put("name", field.name())
                         .put("type", field.type())
                         .put("is_number", field.isNumber()))
                 .toList();
     }
 
-    synchronized JsonLine query(QueryString request) {
+    synchronized ObjectNode query(QueryString request) {
         String query = request.required("query");
         try {
             SqlCopy used = copyFor(
@@ -80,24 +82,24 @@ final class ConsoleSql implements AutoCloseable {
                     false,
                     Optional.of(new SqlDatabase.ResultLimits(MAX_QUERY_TIME, MAX_ROWS + 1, MAX_CELL_CHARS)),
                     rows::add);
-            return new JsonLine()
-                    .put("columns", toJson(fields))
-                    .put("rows", rows.subList(0, Math.min(MAX_ROWS, rows.size())))
+            return jsonObject()
+                    .putPOJO("columns", toJson(fields))
+                    .putPOJO("rows", rows.subList(0, Math.min(MAX_ROWS, rows.size())))
                     .put("is_cut", rows.size() > MAX_ROWS)
-                    .put("notices", used.notices)
-                    .put(
+                    .putPOJO("notices", used.notices)
+                    .putPOJO(
                             "moments",
                             used.moments.stream().map(ConsoleSql::toJson).toList());
         } catch (SqlFailure e) {
-            return new JsonLine().put("failure", e.getMessage());
+            return jsonObject().put("failure", e.getMessage());
         }
     }
 
-    private static JsonLine toJson(EntityScan.Moment moment) {
-        return new JsonLine()
+    private static ObjectNode toJson(EntityScan.Moment moment) {
+        return jsonObject()
                 .put("group", moment.group())
                 .put("node", moment.node())
-                .put("time", moment.time())
+                .put("time", moment.time().toString())
                 .put(
                         "age_ms",
                         Math.max(

@@ -1,5 +1,8 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +16,6 @@ import org.uitto.entity.Split;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.tools.commandline.ExitCode;
-import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.commandline.OutputFormat;
 import picocli.CommandLine;
 
@@ -52,21 +54,22 @@ record EntityGroupTable(ClusterSharding sharding, EntityTypeKey<?> key, GroupLay
         return silent.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    private JsonLine line(EntityGroup group, Optional<Integer> count, List<String> voters) {
-        return new JsonLine()
+    private ObjectNode line(EntityGroup group, Optional<Integer> count, List<String> voters) {
+        return jsonObject()
                 .put("group", group.name())
                 .put("min_slice", group.minSlice())
                 .put("max_slice", group.maxSlice())
-                .put("entities", count)
-                .put("voters", voters)
-                .put(
+                .put("entities", count.orElse(null))
+                .putPOJO("voters", voters)
+                .putPOJO(
                         "split",
                         layout.pending()
                                 .filter(split ->
                                         GroupLayout.nameOf(key, split.parent()).equals(group.name()))
-                                .map(split -> new JsonLine()
+                                .map(split -> jsonObject()
                                         .put("new_group", GroupLayout.nameOf(key, split.number()))
-                                        .put("phase", StatusTable.kebabCase(split.phase()))));
+                                        .put("phase", StatusTable.kebabCase(split.phase())))
+                                .orElse(null));
     }
 
     /** Describes a split that is in progress. */

@@ -1,5 +1,7 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -14,7 +16,6 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.replicated.ErasureStatus;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.tools.commandline.ExitCode;
-import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.operations.ErasureTarget.Found;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -177,19 +178,18 @@ public final class EraseCommand extends ClusterCommand {
     }
 
     private void printJson(String result, ErasureStatus status, String reason) {
-        printJson(() -> new JsonLine()
+        printJson(() -> jsonObject()
                 .put("type", type)
                 .put("id", id)
                 .put("result", result)
-                .put("found", found.map(StatusTable::kebabCase))
-                .put(
+                .put("found", found.map(StatusTable::kebabCase).orElse(null))
+                .putPOJO(
                         "outstanding",
                         status.outstanding().stream()
-                                .map(member -> new JsonLine()
-                                        .put("node", member.node())
-                                        .put("reason", member.reason()))
+                                .map(member ->
+                                        jsonObject().put("node", member.node()).put("reason", member.reason()))
                                 .toList())
-                .put("backups_expire", expiry)
+                .put("backups_expire", expiry.map(Object::toString).orElse(null))
                 .put("reason", reason));
     }
 }

@@ -1,12 +1,13 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.uitto.log.GroupId;
 import org.uitto.tools.commandline.ExitCode;
-import org.uitto.tools.commandline.JsonLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -37,11 +38,11 @@ public final class GroupsCommand extends ClusterCommand {
             types.in(group).forEach(type -> rows.add(StatusTable.rowOf(type, 3, 2)));
             format.printJson(
                     out,
-                    () -> new JsonLine()
-                            .put("group", group)
-                            .put("leader", leader)
-                            .put("replicas", nodes)
-                            .put(
+                    () -> jsonObject()
+                            .put("group", group.toString())
+                            .put("leader", leader.orElse(null))
+                            .putPOJO("replicas", nodes)
+                            .putPOJO(
                                     "types",
                                     types.in(group).stream()
                                             .map(SharedTypes.SharedType::name)

@@ -1,12 +1,13 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.entity.EntityInspection;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.rebuild.ExportPage;
-import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.terminal.LineEscaper;
 import picocli.CommandLine.Command;
 
@@ -26,7 +27,7 @@ public final class IdsCommand extends ScanCommand {
 
     private String lineOf(String id) {
         if (format.isJson()) {
-            return new JsonLine().put("id", id).toString();
+            return jsonObject().put("id", id).toString();
         }
         return id.startsWith("\"") || !LineEscaper.ofData(id).equals(id)
                 ? '"' + new String(JsonStringEncoder.getInstance().quoteAsString(id)) + '"'

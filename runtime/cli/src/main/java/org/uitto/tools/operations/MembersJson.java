@@ -1,5 +1,8 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -7,7 +10,7 @@ import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.MembershipOutcome;
-import org.uitto.tools.commandline.JsonLine;
+import org.uitto.tools.commandline.OutputFormat;
 import org.uitto.tools.operations.ClusterView.Replica;
 
 /** Renders members and membership changes as JSON. */
@@ -15,18 +18,18 @@ final class MembersJson {
     private MembersJson() {}
 
     /** Returns one line for each member of the leader's group. */
-    static List<JsonLine> of(Replica leader, Set<NodeId> unresponsive) {
+    static List<ObjectNode> of(Replica leader, Set<NodeId> unresponsive) {
         Configuration configuration = leader.configuration();
         return configuration.members().entrySet().stream()
                 .map(member -> {
                     String[] part = MembersCommand.roleText(configuration, member.getKey())
                             .split(", ", 2);
-                    return new JsonLine()
-                            .put("group", leader.group())
-                            .put("node", member.getKey())
+                    return jsonObject()
+                            .put("group", leader.group().toString())
+                            .put("node", member.getKey().toString())
                             .put("part", part[0])
                             .put("change", part.length == 1 ? null : part[1].replace(' ', '-'))
-                            .put("contact", member.getValue().contact())
+                            .put("contact", member.getValue().contact().orElse(null))
                             .put("leads", member.getKey().equals(leader.node()))
                             .put("answers", !unresponsive.contains(member.getKey()));
                 })
@@ -34,13 +37,21 @@ final class MembersJson {
     }
 
     /** Returns the outcome of a change. */
-    static JsonLine of(GroupId group, MembershipOutcome outcome) {
+    static ObjectNode of(GroupId group, MembershipOutcome outcome) {
         Optional<Configuration> members = outcome.configuration();
-        return new JsonLine()
-                .put("group", group)
+        return jsonObject()
+                .put("group", group.toString())
                 .put("result", StatusTable.kebabCase(outcome.result()))
-                .put("voters", members.map(Configuration::voters))
-                .put("learners", members.map(Configuration::learners))
+                .putPOJO(
+                        "voters",
+                        members.map(Configuration::voters)
+                                .map(OutputFormat::jsonStrings)
+                                .orElse(null))
+                .putPOJO(
+                        "learners",
+                        members.map(Configuration::learners)
+                                .map(OutputFormat::jsonStrings)
+                                .orElse(null))
                 .put("reason", outcome.reason());
     }
 }

@@ -1,5 +1,8 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -17,7 +20,6 @@ import org.uitto.log.GroupId;
 import org.uitto.replicated.MessageStatus;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.tools.commandline.ExitCode;
-import org.uitto.tools.commandline.JsonLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -136,21 +138,21 @@ public final class MessagesCommand extends ClusterCommand {
         printJson(() -> toJson(name, status));
     }
 
-    static JsonLine toJson(String name, MessageStatus status) {
-        return new JsonLine()
+    static ObjectNode toJson(String name, MessageStatus status) {
+        return jsonObject()
                 .put("group", name)
                 .put("outbox", status.outboxCount())
                 .put("inbox", status.inboxCount())
                 .put("parked", status.parkedCount())
                 .put("gaps", status.gapCount())
                 .put("oldest_ms", status.oldestAge().toMillis())
-                .put(
+                .putPOJO(
                         "problems",
                         status.problems().stream().map(MessagesCommand::toJson).toList());
     }
 
-    private static JsonLine toJson(MessageStatus.Problem problem) {
-        return new JsonLine()
+    private static ObjectNode toJson(MessageStatus.Problem problem) {
+        return jsonObject()
                 .put("id", problem.id())
                 .put("kind", kindOf(problem))
                 .put("sender", problem.sender())
@@ -173,7 +175,7 @@ public final class MessagesCommand extends ClusterCommand {
         }
         try {
             int count = reply.toCompletableFuture().join();
-            printJson(() -> new JsonLine().put("group", name).put("count", count));
+            printJson(() -> jsonObject().put("group", name).put("count", count));
             if (count == 0 && id != null) {
                 printError(name + " has nothing to " + action + " with the id " + id
                         + ". Run \"messages\" for the ids; only those that start with in- can be retried.");
@@ -188,7 +190,7 @@ public final class MessagesCommand extends ClusterCommand {
 
     private int fail(String name, CompletionException failure) {
         String reason = String.valueOf((failure.getCause() == null ? failure : failure.getCause()).getMessage());
-        printJson(() -> new JsonLine().put("group", name).put("reason", reason));
+        printJson(() -> jsonObject().put("group", name).put("reason", reason));
         printError(name + ": " + reason);
         return failure.getCause() instanceof ReplicationException known ? ExitCode.of(known) : ExitCode.UNKNOWN;
     }

@@ -1,5 +1,7 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -23,7 +25,6 @@ import org.uitto.entity.internal.split.MoveRequest;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.tools.commandline.ExitCode;
-import org.uitto.tools.commandline.JsonLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -208,11 +209,11 @@ public final class MoveCommand extends ClusterCommand {
     }
 
     private void printJson(String result, @Nullable String group, @Nullable Long pauseSeconds, String reason) {
-        printJson(() -> new JsonLine()
+        printJson(() -> jsonObject()
                 .put("type", type)
                 .put("result", result)
                 .put("group", group)
-                .put("pause_seconds", Optional.ofNullable(pauseSeconds))
+                .put("pause_seconds", Optional.ofNullable(pauseSeconds).orElse(null))
                 .put("reason", reason));
     }
 }

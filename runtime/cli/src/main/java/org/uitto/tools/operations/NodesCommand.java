@@ -1,5 +1,7 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +26,6 @@ import org.uitto.Operations;
 import org.uitto.balance.NodesStatus;
 import org.uitto.log.NodeId;
 import org.uitto.tools.commandline.ExitCode;
-import org.uitto.tools.commandline.JsonLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -188,12 +189,12 @@ public final class NodesCommand extends ClusterCommand {
 
     private int confirm(String confirmation) {
         printText(confirmation);
-        printJson(() -> new JsonLine().put("result", "done").put("reason", ""));
+        printJson(() -> jsonObject().put("result", "done").put("reason", ""));
         return ExitCode.OK;
     }
 
     private int fail(String reason) {
-        printJson(() -> new JsonLine().put("result", "failed").put("reason", reason));
+        printJson(() -> jsonObject().put("result", "failed").put("reason", reason));
         printError(reason);
         return ExitCode.FAILED;
     }
@@ -211,25 +212,28 @@ public final class NodesCommand extends ClusterCommand {
                 .forEach(decision ->
                         printText(Instant.ofEpochSecond(decision.atMillis() / 1_000) + " " + decision.text()));
         printText(describe(status));
-        printJson(() -> new JsonLine()
+        printJson(() -> jsonObject()
                 .put("state", StatusTable.kebabCase(status.state()))
                 .put("reason", status.reason())
-                .put("coordinator", status.coordinator())
-                .put(
+                .put("coordinator", status.coordinator().toString())
+                .putPOJO(
                         "nodes",
                         status.nodes().stream()
-                                .map(each -> new JsonLine()
-                                        .put("node", each.id())
+                                .map(each -> jsonObject()
+                                        .put("node", each.id().toString())
                                         .put("contact", each.address())
-                                        .put("zone", each.zone())
+                                        .put("zone", each.zone().orElse(null))
                                         .put("responsive", each.isResponsive())
                                         .put("retiring", each.isRetiring()))
                                 .toList())
-                .put(
+                .putPOJO(
                         "decisions",
                         status.decisions().stream()
-                                .map(each -> new JsonLine()
-                                        .put("at", Instant.ofEpochMilli(each.atMillis()))
+                                .map(each -> jsonObject()
+                                        .put(
+                                                "at",
+                                                Instant.ofEpochMilli(each.atMillis())
+                                                        .toString())
                                         .put("text", each.text()))
                                 .toList()));
         return ExitCode.OK;

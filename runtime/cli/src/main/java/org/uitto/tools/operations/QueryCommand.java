@@ -1,5 +1,7 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +19,6 @@ import org.uitto.entity.internal.json.JsonWriter;
 import org.uitto.entity.internal.rebuild.ExportPage;
 import org.uitto.kryo.StoredValue;
 import org.uitto.log.ProtocolVersion;
-import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.terminal.Terminal;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -88,7 +89,7 @@ public final class QueryCommand extends ScanCommand {
                     limit,
                     Math.max(0, query.count(TIMEOUT).toCompletableFuture().join() - skip));
             return single(List.of(
-                    format.isJson() ? new JsonLine().put("count", rowCount).toString() : Long.toString(rowCount)));
+                    format.isJson() ? jsonObject().put("count", rowCount).toString() : Long.toString(rowCount)));
         }
         // The rows are counted meanwhile, for the progress bar.
         CompletableFuture<Long> total = limit == Long.MAX_VALUE && Terminal.isErrors()

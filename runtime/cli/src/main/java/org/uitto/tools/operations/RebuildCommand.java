@@ -1,5 +1,8 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -9,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityRebuild;
 import org.uitto.entity.RebuildReport;
 import org.uitto.tools.commandline.ExitCode;
-import org.uitto.tools.commandline.JsonLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -96,8 +98,8 @@ public final class RebuildCommand extends ClusterCommand {
                 + latest.unchangedCount() + " unchanged, " + latest.refusedCount() + " refused";
     }
 
-    private JsonLine json(String result) {
-        return new JsonLine()
+    private ObjectNode json(String result) {
+        return jsonObject()
                 .put("type", type)
                 .put("result", result)
                 .put("changed", latest.changedCount())
@@ -105,10 +107,10 @@ public final class RebuildCommand extends ClusterCommand {
                 .put("refused", latest.refusedCount())
                 .put("removed", latest.removedCount())
                 .put("percent", latest.percent())
-                .put("last_id", latest.lastId());
+                .put("last_id", latest.lastId().orElse(null));
     }
 
-    private void print(String text, JsonLine json) {
+    private void print(String text, ObjectNode json) {
         out().println(format.isJson() ? json : text);
     }
 

@@ -1,5 +1,8 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
@@ -9,7 +12,6 @@ import org.uitto.backup.BackupLocation;
 import org.uitto.backup.RestorePoint;
 import org.uitto.backup.UnusableBackupException;
 import org.uitto.tools.commandline.ExitCode;
-import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.commandline.OutputFormat;
 
 /** Prints the restore points of a location, for {@code restore --preview} and {@code --verify}. */
@@ -58,14 +60,16 @@ record RestorePointPrinter(BackupLocation location, OutputFormat format, PrintWr
                 + points.getFirst().time() + " to " + points.getLast().time() + ".";
     }
 
-    private static JsonLine json(
+    private static ObjectNode json(
             String result, List<RestorePoint> points, Optional<RestorePoint> chosen, List<String> problems) {
-        return new JsonLine()
+        return jsonObject()
                 .put("result", result)
-                .put(
+                .putPOJO(
                         "points",
                         points.stream().map(point -> point.time().toString()).toList())
-                .put("point", chosen.map(RestorePoint::time))
-                .put("problems", problems);
+                .put(
+                        "point",
+                        chosen.map(RestorePoint::time).map(Object::toString).orElse(null))
+                .putPOJO("problems", problems);
     }
 }

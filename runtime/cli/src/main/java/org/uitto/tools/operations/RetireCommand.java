@@ -1,5 +1,8 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -8,7 +11,6 @@ import org.uitto.Operations;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.replicated.Retirement;
 import org.uitto.tools.commandline.ExitCode;
-import org.uitto.tools.commandline.JsonLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -105,18 +107,18 @@ public final class RetireCommand extends ClusterCommand {
     }
 
     private void printJson(String result, Retirement data, String reason) {
-        List<JsonLine> replicas = data.groupsByNode().entrySet().stream()
+        List<ObjectNode> replicas = data.groupsByNode().entrySet().stream()
                 .flatMap(node -> node.getValue().stream()
-                        .map(group -> new JsonLine().put("node", node.getKey()).put("group", group)))
+                        .map(group -> jsonObject().put("node", node.getKey()).put("group", group)))
                 .toList();
-        List<JsonLine> peers = data.messagesByGroup().entrySet().stream()
-                .map(peer -> new JsonLine().put("group", peer.getKey()).put("messages", peer.getValue()))
+        List<ObjectNode> peers = data.messagesByGroup().entrySet().stream()
+                .map(peer -> jsonObject().put("group", peer.getKey()).put("messages", peer.getValue()))
                 .toList();
-        printJson(() -> new JsonLine()
+        printJson(() -> jsonObject()
                 .put("name", name)
                 .put("result", result)
-                .put("replicas", replicas)
-                .put("peers", peers)
+                .putPOJO("replicas", replicas)
+                .putPOJO("peers", peers)
                 .put("reason", reason));
     }
 }

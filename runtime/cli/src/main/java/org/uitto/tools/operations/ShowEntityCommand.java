@@ -1,5 +1,7 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -22,7 +24,6 @@ import org.uitto.entity.internal.rebuild.FailedEntityException;
 import org.uitto.entity.internal.rebuild.RebuildCommand.RepairReply;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.tools.commandline.ExitCode;
-import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.terminal.LineEscaper;
 import org.uitto.tools.terminal.LinePrinter;
 import picocli.CommandLine.Command;
@@ -141,11 +142,11 @@ public final class ShowEntityCommand extends ClusterCommand {
             }
             throw e;
         }
-        printJson(() -> new JsonLine()
+        printJson(() -> jsonObject()
                 .put("type", type)
                 .put("id", id)
                 .put("result", code == null ? "planned" : "done")
-                .put("difference", reply.difference())
+                .putPOJO("difference", reply.difference())
                 .put("error", reply.text())
                 .put("code", reply.code()));
         if (code != null) {

@@ -1,6 +1,9 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -12,7 +15,6 @@ import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.text.internal.NameSuggester;
 import org.uitto.text.internal.Sentences;
 import org.uitto.tools.commandline.ExitCode;
-import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.operations.ClusterView.Replica;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -130,11 +132,11 @@ public final class SnapshotCommand extends ClusterCommand {
     }
 
     private void printJson(GroupId group, @Nullable NodeId on, String result, Optional<Long> index, String reason) {
-        printJson(() -> new JsonLine()
-                .put("group", group)
-                .put("node", on)
+        printJson(() -> jsonObject()
+                .put("group", group.toString())
+                .put("node", Objects.toString(on, null))
                 .put("result", result)
-                .put("index", index)
+                .put("index", index.orElse(null))
                 .put("reason", reason));
     }
 }

@@ -1,5 +1,7 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +23,6 @@ import org.uitto.events.CompactOffsets;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.tools.commandline.ExitCode;
-import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.operations.SplitPlanner.Step;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -241,12 +242,12 @@ public final class SplitCommand extends ClusterCommand {
 
     private void printJson(@Nullable Step step, @Nullable String group, String result, String reason) {
         Optional<Step> known = Optional.ofNullable(step);
-        printJson(() -> new JsonLine()
-                .put("group", known.map(Step::parent))
+        printJson(() -> jsonObject()
+                .put("group", known.map(Step::parent).orElse(null))
                 .put("result", result)
                 .put("new_group", group)
-                .put("min_slice", known.map(Step::minSlice))
-                .put("max_slice", known.map(Step::maxSlice))
+                .put("min_slice", known.map(Step::minSlice).orElse(null))
+                .put("max_slice", known.map(Step::maxSlice).orElse(null))
                 .put("reason", reason));
     }
 }

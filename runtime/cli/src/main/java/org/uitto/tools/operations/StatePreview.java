@@ -1,14 +1,16 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.uitto.tools.commandline.JsonLine;
 
 /** Picks the first few fields of an exported state, for a list. Nested objects are flattened, and a collection is given by its size. UUIDs come last. */
 final class StatePreview {
@@ -21,8 +23,8 @@ final class StatePreview {
     private static final Pattern UUID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     private final JsonParser json;
-    private final List<JsonLine> fields = new ArrayList<>();
-    private final List<JsonLine> uuids = new ArrayList<>();
+    private final List<ObjectNode> fields = new ArrayList<>();
+    private final List<ObjectNode> uuids = new ArrayList<>();
     private String id = "";
 
     private StatePreview(JsonParser json) {
@@ -30,7 +32,7 @@ final class StatePreview {
     }
 
     /** Returns the {@code id} and the {@code fields} of a line of an export. A failed entity has the field {@code error}. */
-    static JsonLine of(String line) {
+    static ObjectNode of(String line) {
         try (JsonParser json = new JsonFactory().createParser(line)) {
             return new StatePreview(json).read();
         } catch (IOException e) {
@@ -38,7 +40,7 @@ final class StatePreview {
         }
     }
 
-    private JsonLine read() throws IOException {
+    private ObjectNode read() throws IOException {
         json.nextToken();
         for (String name = json.nextFieldName(); name != null && fields.isEmpty(); name = json.nextFieldName()) {
             JsonToken value = json.nextToken();
@@ -48,9 +50,9 @@ final class StatePreview {
                 default -> json.skipChildren();
             }
         }
-        return new JsonLine()
+        return jsonObject()
                 .put("id", id)
-                .put(
+                .putPOJO(
                         "fields",
                         Stream.concat(fields.stream(), uuids.stream())
                                 .limit(MAX_FIELDS)
@@ -81,7 +83,7 @@ final class StatePreview {
 
     private void add(String path, String text) {
         (UUID.matcher(text).matches() ? uuids : fields)
-                .add(new JsonLine().put("name", shortened(path)).put("text", shortened(text)));
+                .add(jsonObject().put("name", shortened(path)).put("text", shortened(text)));
     }
 
     private static String shortened(String text) {

@@ -135,7 +135,11 @@ public final class StatusCommand implements Callable<Integer> {
                                     types,
                                     raft.operations().connections(),
                                     Optional.ofNullable(expiries.get(replica.contact())))
-                            .put("last_restore_point", backups.flatMap(BackupStatus::lastPoint))));
+                            .put(
+                                    "last_restore_point",
+                                    backups.flatMap(BackupStatus::lastPoint)
+                                            .map(Object::toString)
+                                            .orElse(null))));
             view.unresponsive().stream()
                     .filter(contact -> !printed.contains(contact))
                     .forEach(contact -> out.println(StatusJson.unresponsive(contact)));

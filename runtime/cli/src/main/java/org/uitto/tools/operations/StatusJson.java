@@ -1,5 +1,8 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
 import java.util.Optional;
 import org.uitto.access.Connections;
@@ -11,7 +14,6 @@ import org.uitto.replicated.ViewStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.LogStatus;
 import org.uitto.role.PeerStatus;
-import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.operations.ClusterView.Replica;
 
 /** Renders the status of replicas as JSON. Unknown values are null. */
@@ -23,21 +25,21 @@ final class StatusJson {
      *
      * @param certificateExpiry the expiry time of its node's certificate, if it has presented one
      */
-    static JsonLine of(
+    static ObjectNode of(
             Replica replica, SharedTypes types, Connections connections, Optional<Instant> certificateExpiry) {
         ReplicaStatus status = replica.status();
         GroupStatus group = status.group();
         LogStatus log = group.log();
-        return new JsonLine()
-                .put("group", group.group())
-                .put("node", group.node())
+        return jsonObject()
+                .put("group", group.group().toString())
+                .put("node", group.node().toString())
                 .put("contact", replica.contact())
                 .put("connections", jsonValue(connections))
                 .put("role", StatusTable.kebabCase(group.role()))
                 .put("incarnation", group.incarnation())
                 .put("term", group.term())
-                .put("voted_for", group.votedFor())
-                .put("leader", group.leader())
+                .put("voted_for", group.votedFor().map(Object::toString).orElse(null))
+                .put("leader", group.leader().map(Object::toString).orElse(null))
                 .put("first_index", log.firstIndex())
                 .put("last_index", log.last().index())
                 .put("last_term", log.last().term())
@@ -52,33 +54,35 @@ final class StatusJson {
                 .put("disk_writes_under_way", group.disk().writesUnderWay())
                 .put("disk_under_way_ms", group.disk().underWayMillis())
                 .put("disk_writes", group.disk().writeCount())
-                .put("configuration", group.configuration())
+                .put("configuration", group.configuration().toString())
                 .put("configuration_index", group.configurationIndex())
-                .put("transfer_target", group.transferTarget())
-                .put("quiescent", group.quiescent())
-                .put("trouble", group.trouble())
-                .put("failed_entity_count", status.failedEntities().count())
                 .put(
+                        "transfer_target",
+                        group.transferTarget().map(Object::toString).orElse(null))
+                .put("quiescent", group.quiescent())
+                .put("trouble", group.trouble().orElse(null))
+                .put("failed_entity_count", status.failedEntities().count())
+                .putPOJO(
                         "failed_entities",
                         status.failedEntities().named().stream()
                                 .map(StatusJson::failure)
                                 .toList())
-                .put("views", status.views().stream().map(StatusJson::view).toList())
-                .put("types", status.parts().stream().map(StatusJson::type).toList())
-                .put("memory_limit", status.memoryLimit())
+                .putPOJO("views", status.views().stream().map(StatusJson::view).toList())
+                .putPOJO("types", status.parts().stream().map(StatusJson::type).toList())
+                .put("memory_limit", status.memoryLimit().orElse(null))
                 .put("old_versions_checked", types.areVersionsChecked(replica))
-                .put(
+                .putPOJO(
                         "old_versions",
                         status.oldVersions().found().stream()
-                                .map(use -> new JsonLine()
+                                .map(use -> jsonObject()
                                         .put("class", use.className())
                                         .put("place", StatusTable.kebabCase(use.place())))
                                 .toList())
-                .put("incompatibilities", status.release().incompatibilities())
-                .put("certificate_ends", certificateExpiry)
+                .putPOJO("incompatibilities", status.release().incompatibilities())
+                .put("certificate_ends", certificateExpiry.map(Object::toString).orElse(null))
                 .put("version", group.version())
                 .put("agreed_version", group.configuration().version())
-                .put("peers", group.peers().stream().map(StatusJson::peer).toList());
+                .putPOJO("peers", group.peers().stream().map(StatusJson::peer).toList());
     }
 
     /** Returns the wording of Uitto 0.2, which scripts may compare. */
@@ -92,32 +96,32 @@ final class StatusJson {
         return transport + ": whoever reaches the port is believed";
     }
 
-    private static JsonLine failure(FailedEntities.Failure failure) {
-        return new JsonLine()
+    private static ObjectNode failure(FailedEntities.Failure failure) {
+        return jsonObject()
                 .put("entity", failure.entityId())
                 .put("event", failure.event())
                 .put("error", failure.error());
     }
 
-    private static JsonLine type(PartStatus part) {
-        return new JsonLine()
-                .put("name", SliceOwners.typeOf(part.group()))
+    private static ObjectNode type(PartStatus part) {
+        return jsonObject()
+                .put("name", SliceOwners.typeOf(part.group()).orElse(null))
                 .put("group", part.group())
                 .put("state", StatusTable.kebabCase(part.state()))
-                .put("problem", part.problem());
+                .put("problem", part.problem().orElse(null));
     }
 
-    static JsonLine view(ViewStatus view) {
-        return new JsonLine()
+    static ObjectNode view(ViewStatus view) {
+        return jsonObject()
                 .put("name", view.name())
                 .put("version", view.version())
                 .put("built_percent", view.builtPercent())
-                .put("problem", view.problem());
+                .put("problem", view.problem().orElse(null));
     }
 
-    private static JsonLine peer(PeerStatus peer) {
-        return new JsonLine()
-                .put("node", peer.node())
+    private static ObjectNode peer(PeerStatus peer) {
+        return jsonObject()
+                .put("node", peer.node().toString())
                 .put("match_index", peer.matchIndex())
                 .put("next_index", peer.nextIndex())
                 .put("mode", StatusTable.kebabCase(peer.mode()))
@@ -129,7 +133,7 @@ final class StatusJson {
     }
 
     /** Returns the line of a node or replica that did not reply. */
-    static JsonLine unresponsive(String contact) {
-        return new JsonLine().put("contact", contact).put("error", "no answer");
+    static ObjectNode unresponsive(String contact) {
+        return jsonObject().put("contact", contact).put("error", "no answer");
     }
 }

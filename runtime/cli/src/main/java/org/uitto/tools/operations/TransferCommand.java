@@ -1,5 +1,7 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -8,7 +10,6 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.tools.commandline.ExitCode;
-import org.uitto.tools.commandline.JsonLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -98,10 +99,10 @@ public final class TransferCommand extends ClusterCommand {
     }
 
     private void printJson(GroupId group, String result, Optional<NodeId> leader, String reason) {
-        printJson(() -> new JsonLine()
-                .put("group", group)
+        printJson(() -> jsonObject()
+                .put("group", group.toString())
                 .put("result", result)
-                .put("leader", leader)
+                .put("leader", leader.map(Object::toString).orElse(null))
                 .put("reason", reason));
     }
 

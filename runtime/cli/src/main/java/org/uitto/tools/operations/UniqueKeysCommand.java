@@ -1,5 +1,8 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +14,6 @@ import org.uitto.entity.EntityInspection;
 import org.uitto.entity.internal.json.JsonWriter;
 import org.uitto.entity.internal.unique.UniqueClient;
 import org.uitto.tools.commandline.ExitCode;
-import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.terminal.LineEscaper;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -122,12 +124,12 @@ public final class UniqueKeysCommand extends ClusterCommand {
                         .put("version", constraint.version())
                         .put("built_percent", constraint.builtPercent())
                         .put("conflicts", constraint.conflictCount())
-                        .put("removable_until", until));
+                        .put("removable_until", until.orElse(null)));
     }
 
     private void print(UniqueClient.Conflict conflict) {
         Optional<String> key = conflict.key().map(shared -> JsonWriter.toJson(shared.parts()));
-        JsonLine json = json(conflict.name())
+        ObjectNode json = json(conflict.name())
                 .put("version", conflict.version())
                 .put("id", conflict.entityId())
                 .put("problem", conflict.problem());
@@ -135,19 +137,19 @@ public final class UniqueKeysCommand extends ClusterCommand {
                 conflict.name() + " (version " + conflict.version() + "): " + type + " "
                         + JsonWriter.toJson(conflict.entityId()) + ": " + conflict.problem()
                         + key.map(parts -> " " + parts).orElse(""),
-                json.put("key", key));
+                json.put("key", key.orElse(null)));
     }
 
-    private JsonLine json(String name) {
-        return new JsonLine().put("type", type).put("constraint", name);
+    private ObjectNode json(String name) {
+        return jsonObject().put("type", type).put("constraint", name);
     }
 
-    private void print(String text, JsonLine json) {
+    private void print(String text, ObjectNode json) {
         out().println(format.isJson() ? json : text);
     }
 
     private int fail(String reason) {
-        printJson(() -> new JsonLine().put("type", type).put("result", "failed").put("reason", reason));
+        printJson(() -> jsonObject().put("type", type).put("result", "failed").put("reason", reason));
         printError(reason);
         return ExitCode.FAILED;
     }

@@ -1,11 +1,12 @@
 package org.uitto.tools.operations;
 
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
+
 import org.uitto.Raft;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.tools.commandline.ExitCode;
-import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.terminal.LinePrinter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -101,8 +102,8 @@ public final class UpgradeCommand extends ClusterCommand {
     }
 
     private void printJson(GroupId group, String result, int agreed, String reason) {
-        printJson(() -> new JsonLine()
-                .put("group", group)
+        printJson(() -> jsonObject()
+                .put("group", group.toString())
                 .put("result", result)
                 .put("agreed_version", agreed)
                 .put("reason", reason));

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.tools.commandline.OutputFormat.jsonObject;
 
 import java.io.IOException;
 import java.net.Socket;
@@ -13,13 +14,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.uitto.tools.commandline.JsonLine;
 import org.uitto.tools.commandline.SettingsRefused;
 
 /** The requests that the console serves and refuses. */
 class ConsoleServerTest {
     private final ConsoleServer server =
-            new ConsoleServer(0, Map.of("/api/echo", query -> new JsonLine().put("data", query.required("id"))));
+            new ConsoleServer(0, Map.of("/api/echo", query -> jsonObject().put("data", query.required("id"))));
     private final URI link = URI.create(server.link());
 
     @AfterEach

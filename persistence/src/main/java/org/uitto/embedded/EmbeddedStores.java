@@ -1,5 +1,6 @@
 package org.uitto.embedded;
 
+import org.uitto.folder.internal.PrivateFolders;
 import com.typesafe.config.Config;
 import java.io.Closeable;
 import java.io.IOException;
@@ -25,6 +26,8 @@ public final class EmbeddedStores {
     private static final List<String> SNAPSHOT_STORES =
             List.of("uitto.log.snapshot-store", "pekko.persistence.snapshot-store.plugin");
 
+    private static final String DATA_DIRECTORY = "uitto.data-directory";
+
     private static final Pattern SETTING = Pattern.compile("`([A-Za-z0-9.-]+)`");
 
     private EmbeddedStores() {}
@@ -47,10 +50,22 @@ public final class EmbeddedStores {
             for (String plugin : plugins(config, SNAPSHOT_STORES, FileSnapshotStore.class)) {
                 held = both(FileSnapshotStore.hold(config, plugin), held);
             }
+            restrictDataDirectory(config);
         } catch (IOException | RuntimeException e) {
             throw new ConfigurationException(withOrigin(describe(e), config), e);
         } finally {
             close(held);
+        }
+    }
+
+    /** Closes a node's data directory to other accounts, unless its journal is elsewhere. */
+    private static void restrictDataDirectory(Config config) {
+        if (config.hasPath(DATA_DIRECTORY)) {
+            Path data = Path.of(config.getString(DATA_DIRECTORY));
+            if (plugins(config, JOURNALS, SegmentJournal.class).stream()
+                    .anyMatch(plugin -> data.equals(Path.of(config.getString(plugin + ".directory")).getParent()))) {
+                PrivateFolders.restrict(data);
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package org.uitto.folder;
 
+import org.uitto.folder.internal.PrivateFolders;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
@@ -22,7 +23,7 @@ public abstract class LocalFolder implements Closeable {
     private @Nullable FolderLock lock;
 
     /**
-     * Creates the folder and its parents if they are missing.
+     * Creates the folder and its parents if they are missing, and closes the folder to other accounts.
      *
      * @param setting the setting that names the folder, for messages
      */
@@ -30,6 +31,7 @@ public abstract class LocalFolder implements Closeable {
         this.folder = folder.toAbsolutePath().normalize();
         this.setting = setting;
         createDurably(this.folder);
+        PrivateFolders.restrict(this.folder);
     }
 
     private static void createDurably(Path folder) throws IOException {
@@ -38,7 +40,7 @@ public abstract class LocalFolder implements Closeable {
             return;
         }
         createDurably(parent);
-        Files.createDirectories(folder);
+        PrivateFolders.create(folder);
         force(parent);
     }
 

@@ -1,5 +1,7 @@
 package org.uitto.embedded;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import java.nio.file.attribute.PosixFilePermissions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -95,5 +97,61 @@ final class EmbeddedStoresTest {
             assertRefused("uitto.snapshot-store.directory = ${uitto.journal.directory}", "`uitto.journal.directory`");
         }
         assertEquals("", Files.readString(folder.resolve("journal/lock")));
+    }
+
+    private static String mode(Path path) throws IOException {
+        return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
+    }
+
+    private static Path open(Path path) throws IOException {
+        return Files.setPosixFilePermissions(Files.createDirectories(path), PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+
+    private void checkIn(Path data) {
+        EmbeddedStores.check(config("""
+                uitto { data-directory = "%1$s", journal.directory = "%1$s/journal", snapshot-store.directory = "%1$s/snapshots" }
+                """.formatted(data)));
+    }
+
+    @Test
+    void newFoldersArePrivateAndExistingParentsStay() throws IOException {
+        checkIn(open(folder).resolve("data/a"));
+
+        for (String name : List.of("data", "data/a", "data/a/journal", "data/a/snapshots")) {
+            assertEquals("rwx------", mode(folder.resolve(name)), name);
+        }
+        assertEquals("rwxr-xr-x", mode(folder));
+    }
+
+    @Test
+    void existingFoldersBecomePrivate() throws IOException {
+        List<Path> folders = List.of(open(folder), open(folder.resolve("journal")), open(folder.resolve("snapshots")));
+
+        checkIn(folder);
+
+        for (Path each : folders) {
+            assertEquals("rwx------", mode(each), each::toString);
+        }
+    }
+
+    @Test
+    void sharedDataDirectoryStays() throws IOException {
+        Files.setAttribute(folder, "unix:mode", Integer.parseInt("1777", 8));
+
+        checkIn(folder);
+
+        assertEquals("rwxrwxrwx", mode(folder));
+        assertEquals("rwx------", mode(folder.resolve("journal")));
+    }
+
+    @Test
+    void volumeOfAnotherAccountStays() throws IOException {
+        assumeTrue(Files.getAttribute(folder, "unix:uid").equals(0), "only root can give a folder away");
+        Files.setAttribute(open(folder), "unix:uid", 12_345);
+
+        checkIn(folder);
+
+        assertEquals("rwxr-xr-x", mode(folder));
+        assertEquals("rwx------", mode(folder.resolve("journal")));
     }
 }

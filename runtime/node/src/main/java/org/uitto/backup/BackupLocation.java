@@ -1,5 +1,6 @@
 package org.uitto.backup;
 
+import org.uitto.folder.internal.PrivateFolders;
 import com.typesafe.config.Config;
 import java.io.Closeable;
 import java.io.IOException;
@@ -171,7 +172,7 @@ public final class BackupLocation implements Closeable {
     private Path emptyFolder() throws IOException {
         Path folder = workDirectory.resolve("download-" + downloads.size());
         NodeFolders.delete(folder);
-        downloads.add(Files.createDirectories(folder));
+        downloads.add(PrivateFolders.create(folder));
         return folder;
     }
 

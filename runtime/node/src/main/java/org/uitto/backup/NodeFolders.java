@@ -1,5 +1,6 @@
 package org.uitto.backup;
 
+import org.uitto.folder.internal.PrivateFolders;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
@@ -80,7 +81,7 @@ final class NodeFolders {
         }
         for (Path folder : folders.values()) {
             delete(temporary(folder));
-            Files.createDirectories(temporary(folder));
+            PrivateFolders.create(temporary(folder));
         }
     }
 
@@ -96,7 +97,7 @@ final class NodeFolders {
                     e);
         }
         if (existed) {
-            Files.createDirectory(empty);
+            PrivateFolders.create(empty);
         }
     }
 

@@ -1,5 +1,6 @@
 package org.uitto.backup;
 
+import org.uitto.folder.internal.PrivateFolders;
 import static org.uitto.backup.internal.BackupSettings.OWNER;
 
 import com.typesafe.config.Config;
@@ -202,7 +203,7 @@ final class RestorePointWriter {
      */
     long write(GroupIdentity identity, long dueNanos, BooleanSupplier isWanted, LongConsumer onCopied)
             throws IOException {
-        Path folder = Files.createDirectories(Objects.requireNonNull(file.getParent()));
+        Path folder = PrivateFolders.create(Objects.requireNonNull(file.getParent()));
         AtomicLong startNanos = new AtomicLong(Math.max(0, platform.nanoTime() - dueNanos) + dueNanos);
         BackupWriter.TailSource check = () -> {
             progress.advance();

@@ -1,5 +1,6 @@
 package org.uitto.backup.internal;
 
+import org.uitto.folder.internal.PrivateFolders;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -55,7 +56,7 @@ record DirectoryStore(Path folder, long reserveBytes) implements ObjectStore {
 
     @Override
     public void create(String name, Path content, Runnable onProgress) throws IOException {
-        Files.createDirectories(folder);
+        PrivateFolders.create(folder);
         BackupSettings.requireFree(folder, reserveBytes + Files.size(content));
         Path temporary = Files.createTempFile(folder, name, INCOMPLETE);
         try {

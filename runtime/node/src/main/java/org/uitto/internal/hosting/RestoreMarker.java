@@ -1,5 +1,6 @@
 package org.uitto.internal.hosting;
 
+import org.uitto.folder.internal.PrivateFolders;
 import com.typesafe.config.Config;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -152,7 +153,7 @@ final class RestoreMarker {
 
     private void write() throws IOException {
         Path file =
-                Files.createDirectories(BackupSettings.workDirectory(config)).resolve(name);
+                PrivateFolders.create(BackupSettings.workDirectory(config)).resolve(name);
         try (ObjectStore store = ObjectStore.open(source, config)) {
             Set<String> objects = store.list("").keySet();
             if (objects.isEmpty()) { // It may be unmounted, and return without the object.

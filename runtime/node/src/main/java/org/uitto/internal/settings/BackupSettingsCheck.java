@@ -1,5 +1,7 @@
 package org.uitto.internal.settings;
 
+import java.io.IOException;
+import org.uitto.folder.internal.PrivateFolders;
 import com.typesafe.config.Config;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +38,7 @@ final class BackupSettingsCheck {
             require(
                     config,
                     BackupSettings.WORK_DIRECTORY,
-                    (work.toFile().mkdirs() || Files.isDirectory(work)) && Files.isWritable(work),
+                    prepare(work),
                     work + " cannot be created or written. Choose a local directory with space for a full backup.");
         }
         if (source.isPresent()) {
@@ -85,6 +87,16 @@ final class BackupSettingsCheck {
     private static void require(Config config, String path, boolean isValid, String problem) {
         if (!isValid) {
             throw SettingException.at(config, path, problem);
+        }
+    }
+
+    /** Creates the work directory for this account alone, and returns whether it can be written. */
+    private static boolean prepare(Path work) {
+        try {
+            PrivateFolders.restrict(PrivateFolders.create(work));
+            return Files.isWritable(work);
+        } catch (IOException _) {
+            return false;
         }
     }
 }

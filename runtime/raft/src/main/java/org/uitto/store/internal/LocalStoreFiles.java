@@ -1,5 +1,6 @@
 package org.uitto.store.internal;
 
+import org.uitto.folder.internal.PrivateFolders;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -68,7 +69,7 @@ public final class LocalStoreFiles implements StoreFiles {
 
     @Override
     public void append(String folder, String name, byte[] bytes) {
-        run("create", folder, Files::createDirectories);
+        run("create", folder, PrivateFolders::create);
         run(
                 "write",
                 folder + "/" + name,
@@ -77,7 +78,7 @@ public final class LocalStoreFiles implements StoreFiles {
 
     @Override
     public void link(String fromFolder, String name, String toFolder, String toName) {
-        run("create", toFolder, Files::createDirectories);
+        run("create", toFolder, PrivateFolders::create);
         run("link", fromFolder + "/" + name, file -> Files.createLink(resolve(toFolder + "/" + toName), file));
     }
 

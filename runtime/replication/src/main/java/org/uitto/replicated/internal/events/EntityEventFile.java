@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.events;
 
+import org.uitto.folder.internal.PrivateFolders;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -52,7 +53,7 @@ final class EntityEventFile implements AutoCloseable {
     /** On POSIX systems, the file has no name once it is open, so that it does not outlive a crash. */
     EntityEventFile(Path directory) throws IOException {
         this.file = FileChannel.open(
-                Files.createTempFile(Files.createDirectories(directory), "uitto-events-", ".index"),
+                Files.createTempFile(PrivateFolders.create(directory), "uitto-events-", ".index"),
                 StandardOpenOption.READ,
                 StandardOpenOption.WRITE,
                 StandardOpenOption.DELETE_ON_CLOSE);

@@ -1,6 +1,5 @@
 package org.uitto.embedded;
 
-import org.uitto.folder.internal.PrivateFolders;
 import com.typesafe.config.Config;
 import java.io.Closeable;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.ConfigurationException;
+import org.uitto.folder.internal.PrivateFolders;
 import org.uitto.journal.SegmentJournal;
 import org.uitto.snapshot.FileSnapshotStore;
 
@@ -63,7 +63,8 @@ public final class EmbeddedStores {
         if (config.hasPath(DATA_DIRECTORY)) {
             Path data = Path.of(config.getString(DATA_DIRECTORY));
             if (plugins(config, JOURNALS, SegmentJournal.class).stream()
-                    .anyMatch(plugin -> data.equals(Path.of(config.getString(plugin + ".directory")).getParent()))) {
+                    .anyMatch(plugin -> data.equals(
+                            Path.of(config.getString(plugin + ".directory")).getParent()))) {
                 PrivateFolders.restrict(data);
             }
         }

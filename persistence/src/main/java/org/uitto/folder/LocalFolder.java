@@ -1,6 +1,5 @@
 package org.uitto.folder;
 
-import org.uitto.folder.internal.PrivateFolders;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
@@ -14,6 +13,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
+import org.uitto.folder.internal.PrivateFolders;
 
 /** The operations on a folder of a local POSIX file system that do not open its files. Thread-safe. */
 @InternalApi

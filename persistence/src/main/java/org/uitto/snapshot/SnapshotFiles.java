@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.uitto.folder.internal.IdentityFile;
+import org.uitto.journal.ReservedIds;
 import org.uitto.journal.segment.DataFile;
 import org.uitto.journal.segment.Directory;
 import org.uitto.journal.segment.FileDirectory;
@@ -227,7 +228,8 @@ final class SnapshotFiles implements Closeable {
                 throw new SnapshotRefusedException(path + " cannot be loaded: " + SnapshotSearch.message(e)
                         + ". A newer version of Uitto wrote it: update this node.");
             }
-            if (!settings.isDamageSkipped()) {
+            // A replica checks that its log continues the snapshot that it gets. Pekko's persistent actors do not.
+            if (!settings.isDamageSkipped() && ReservedIds.isApplicationEvents(persistenceId)) {
                 break;
             }
         }

@@ -41,11 +41,12 @@ record SnapshotSearch(List<Skipped> skipped, Optional<StoredSnapshot> found, Str
     /** Throws if the search found only corrupt snapshots, which must not be mistaken for having none. */
     SnapshotSearch orThrowIfDamaged(String persistenceId) {
         if (!skipped.isEmpty()) {
-            throw new SnapshotDamagedException("Persistence id \"" + persistenceId + "\" has snapshots, but all that"
-                    + " could be used are corrupt: " + list()
-                    + ". They are not ignored, because the events before them may have been"
-                    + " deleted. Restore the files from a copy. Only if the journal still has all events of this"
-                    + " persistence id, move the files away and restart.");
+            throw new SnapshotDamagedException(
+                    "Persistence id \"" + persistenceId + "\" has snapshots, but those that"
+                            + " could be used are corrupt: " + list()
+                            + ". They are not ignored, because the events before them may have been"
+                            + " deleted. Restore the files from a copy. Only if the journal still has all events since the"
+                            + " previous intact snapshot, or since the start if there is none, move the files away and restart.");
         }
         return this;
     }

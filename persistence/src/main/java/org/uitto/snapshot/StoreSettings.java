@@ -8,7 +8,7 @@ import java.util.UUID;
  * @param owner the required owner of the snapshots, without line breaks; empty to accept any
  * @param newStoreId the id of the store if it has to be created
  * @param reserveBytes the disk space to keep free: a snapshot is written only if at least this much remains
- * @param isDamageSkipped whether an older snapshot is used instead of a corrupt one
+ * @param isDamageSkipped whether an older snapshot is used instead of a corrupt one, for the application's actors
  */
 record StoreSettings(String owner, UUID newStoreId, long reserveBytes, boolean isDamageSkipped) {
     StoreSettings {

@@ -1,10 +1,9 @@
 package org.uitto.embedded;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import java.nio.file.attribute.PosixFilePermissions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -14,6 +13,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.apache.pekko.ConfigurationException;
 import org.junit.jupiter.api.Test;
@@ -104,7 +104,8 @@ final class EmbeddedStoresTest {
     }
 
     private static Path open(Path path) throws IOException {
-        return Files.setPosixFilePermissions(Files.createDirectories(path), PosixFilePermissions.fromString("rwxr-xr-x"));
+        return Files.setPosixFilePermissions(
+                Files.createDirectories(path), PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
     private void checkIn(Path data) {

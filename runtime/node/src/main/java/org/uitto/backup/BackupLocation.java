@@ -1,6 +1,5 @@
 package org.uitto.backup;
 
-import org.uitto.folder.internal.PrivateFolders;
 import com.typesafe.config.Config;
 import java.io.Closeable;
 import java.io.IOException;
@@ -21,6 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.uitto.backup.internal.BackupSettings;
 import org.uitto.backup.internal.ObjectStore;
+import org.uitto.folder.internal.PrivateFolders;
 import org.uitto.platform.Platform;
 
 /** Reads the continuous backups in a bucket or a directory. Changes nothing there. Every method blocks. Not thread-safe. */

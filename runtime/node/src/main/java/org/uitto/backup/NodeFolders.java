@@ -1,6 +1,5 @@
 package org.uitto.backup;
 
-import org.uitto.folder.internal.PrivateFolders;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.uitto.folder.internal.PrivateFolders;
 import org.uitto.journal.SegmentJournal;
 import org.uitto.snapshot.FileSnapshotStore;
 

@@ -1,6 +1,5 @@
 package org.uitto.backup;
 
-import org.uitto.folder.internal.PrivateFolders;
 import static org.uitto.backup.internal.BackupSettings.OWNER;
 
 import com.typesafe.config.Config;
@@ -37,6 +36,7 @@ import org.uitto.backup.PointPlan.Kind;
 import org.uitto.backup.internal.BackupHost;
 import org.uitto.backup.internal.BackupSettings;
 import org.uitto.backup.internal.ObjectStore;
+import org.uitto.folder.internal.PrivateFolders;
 import org.uitto.log.GroupId;
 import org.uitto.log.GroupIdentity;
 import org.uitto.platform.Platform;

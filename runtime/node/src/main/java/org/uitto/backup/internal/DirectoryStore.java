@@ -1,6 +1,5 @@
 package org.uitto.backup.internal;
 
-import org.uitto.folder.internal.PrivateFolders;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.uitto.folder.internal.PrivateFolders;
 
 /**
  * Objects as the files of a directory, which only their owner can read.

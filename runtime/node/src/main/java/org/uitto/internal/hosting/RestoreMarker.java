@@ -1,6 +1,5 @@
 package org.uitto.internal.hosting;
 
-import org.uitto.folder.internal.PrivateFolders;
 import com.typesafe.config.Config;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +15,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.uitto.backup.internal.BackupSettings;
 import org.uitto.backup.internal.ObjectStore;
+import org.uitto.folder.internal.PrivateFolders;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.internal.replica.JoinGuard;
 
@@ -152,8 +152,7 @@ final class RestoreMarker {
     }
 
     private void write() throws IOException {
-        Path file =
-                PrivateFolders.create(BackupSettings.workDirectory(config)).resolve(name);
+        Path file = PrivateFolders.create(BackupSettings.workDirectory(config)).resolve(name);
         try (ObjectStore store = ObjectStore.open(source, config)) {
             Set<String> objects = store.list("").keySet();
             if (objects.isEmpty()) { // It may be unmounted, and return without the object.

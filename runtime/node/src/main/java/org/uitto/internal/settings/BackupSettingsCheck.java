@@ -1,8 +1,7 @@
 package org.uitto.internal.settings;
 
-import java.io.IOException;
-import org.uitto.folder.internal.PrivateFolders;
 import com.typesafe.config.Config;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import org.uitto.backup.internal.BackupSettings;
 import org.uitto.backup.internal.ObjectStore;
 import org.uitto.backup.internal.RestoreTime;
+import org.uitto.folder.internal.PrivateFolders;
 import org.uitto.journal.SegmentJournal;
 
 /** Checks a node's settings under {@code uitto.backup} at startup, without accessing a location. */

@@ -1,6 +1,5 @@
 package org.uitto.store.internal;
 
-import org.uitto.folder.internal.PrivateFolders;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
+import org.uitto.folder.internal.PrivateFolders;
 
 /** Checkpoint folders on a local file system that has hard links. Needs no native library, so that offline tools can use it. */
 public final class LocalStoreFiles implements StoreFiles {

@@ -1,6 +1,5 @@
 package org.uitto.replicated.internal.events;
 
-import org.uitto.folder.internal.PrivateFolders;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,6 +14,7 @@ import java.util.Objects;
 import java.util.UUID;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
+import org.uitto.folder.internal.PrivateFolders;
 import org.uitto.kryo.ClassShapes;
 
 /**

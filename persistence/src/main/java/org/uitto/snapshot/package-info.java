@@ -17,8 +17,8 @@
  * new save writes a new file.
  * <h2>Loading</h2>
  * The newest matching snapshot is read completely. Its checksums and length are verified, and that it belongs to this
- * store and this persistence id and matches its file name. If verification fails, it is skipped with a warning and an
- * older one is used. If all matching snapshots are corrupt, loading fails, because an empty result would make Pekko
+ * store and this persistence id and matches its file name. If verification fails, loading fails. With
+ * {@code skip-damaged = on}, and for Uitto's replicas, it is skipped with a warning and an older one is used. If all matching snapshots are corrupt, loading fails, because an empty result would make Pekko
  * replay events that may have been deleted. A file of a newer format is not skipped: loading fails. The same holds for
  * an intact file that cannot be deserialized, since the fault is then in the class or serializer.
  * <h2>Reasons and limits</h2>

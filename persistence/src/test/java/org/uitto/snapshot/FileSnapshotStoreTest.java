@@ -118,7 +118,7 @@ final class FileSnapshotStoreTest {
         Files.writeString(snapshotsOldestFirst().get(2), "nonsense");
 
         inSystem(
-                "",
+                "uitto.snapshot-store.skip-damaged = on",
                 (system, probe) -> actor(system, probe, new SnapshottingActor.Recovered("three", Optional.of("two"))));
     }
 
@@ -129,7 +129,7 @@ final class FileSnapshotStoreTest {
             Files.writeString(file, "nonsense");
         }
 
-        inSystem("", (system, probe) -> {
+        inSystem("uitto.snapshot-store.skip-damaged = on", (system, probe) -> {
             String reason = failure(system, probe);
             for (Path file : snapshotsOldestFirst()) {
                 assertTrue(reason.contains(file + ": it is only 8 bytes long"), reason);
@@ -138,11 +138,11 @@ final class FileSnapshotStoreTest {
     }
 
     @Test
-    void recoveryFailsOnACorruptSnapshotIfSkippingIsOff() throws Exception {
+    void recoveryFailsOnACorruptSnapshotByDefault() throws Exception {
         inSystem("", (system, probe) -> store(actor(system, probe, fresh()), probe, "one", "two"));
         Files.writeString(snapshotsOldestFirst().get(1), "nonsense");
 
-        inSystem("uitto.snapshot-store.skip-damaged = off", (system, probe) -> {
+        inSystem("", (system, probe) -> {
             String reason = failure(system, probe);
             assertTrue(reason.contains("it is only 8 bytes long"), reason);
         });

@@ -114,6 +114,12 @@ final class SnapshotCorruptionTest {
 
         assertThrows(SnapshotDamagedException.class, () -> strict.load("a"));
         assertEquals(Optional.of("the first state"), strict.loadUpTo("a", 1));
+
+        String replica = "uitto/group/snapshots/a";
+        strict.save(replica, 1, "older");
+        strict.save(replica, 2, "newer");
+        strict.corrupt(strict.file(replica, 2));
+        assertEquals(Optional.of("older"), strict.load(replica), "a replica notices a gap itself");
     }
 
     @Test

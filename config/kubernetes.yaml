@@ -15,7 +15,6 @@ data:
 
     uitto {
       cluster = "uitto"
-      entities.shared-log = main
       node = ${POD_NAME}
       members {
         uitto-0 = "uitto-0.uitto:7351"

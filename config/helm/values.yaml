@@ -35,7 +35,7 @@ jvmOptions: >-
   -XX:MaxGCPauseMillis=40 -XX:+UseTransparentHugePages
 
 # Further settings, as HOCON. They override the chart's, which override every setting of the image and of jvmOptions.
-# For example: uitto.entities.shared-log = main
+# For example: uitto.entities.store = disk
 settings: ""
 
 # A Secret with node.p12 (an operator certificate), trust.p12 and password. Without it, the remoting port is unauthenticated.

@@ -1,6 +1,5 @@
 # One node on loopback. For a cluster, also set uitto.node and uitto.members; see docs/guide/spring-boot.md.
 uitto.cluster: conduit
-uitto.entities.shared-log: main
 
 conduit.hash-iterations: 600000
 

@@ -1,7 +1,6 @@
 # Three nodes on this machine. Start the others with --uitto.node=b --server.port=8082, and so on.
 uitto:
   cluster: tickets
-  entities.shared-log: main
   node: a
   members:
     a: 127.0.0.1:7351

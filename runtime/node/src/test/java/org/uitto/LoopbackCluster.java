@@ -23,7 +23,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.reach.internal.PortAllocator;
 import org.uitto.settings.NodeConfig;
 
-/** Runs the nodes and clients of one cluster as actor systems in this process, connected by Artery on loopback. */
+/** Runs the nodes and clients of one cluster as actor systems in this process, connected by Artery on loopback. Each entity type has groups of its own, unless the settings name a shared log. */
 public final class LoopbackCluster implements AutoCloseable {
     /**
      * Settings for tests that need a stable leader: the election timeout is so long that a busy machine causes no
@@ -36,6 +36,10 @@ public final class LoopbackCluster implements AutoCloseable {
 
     /** A single node cannot lose its leadership, so the timeout only delays its first election. */
     private static final String ALONE = "uitto.raft.election-timeout { min = 400 ms, max = 600 ms }";
+
+    /** A module without entities does not know the setting. */
+    private static final Config OWN_GROUPS = ConfigFactory.parseString(
+            ConfigFactory.defaultReference().hasPath("uitto.entities.shared-log") ? "uitto.entities.shared-log = none" : "");
 
     private static final String DATA_DIRECTORY = "uitto.data-directory";
 
@@ -111,6 +115,7 @@ public final class LoopbackCluster implements AutoCloseable {
         Config settings = ConfigFactory.parseString(own + "\n" + others)
                 .withFallback(extra)
                 .withFallback(ConfigFactory.parseString(ports.size() == 1 ? ALONE : ""))
+                .withFallback(OWN_GROUPS)
                 .withFallback(ConfigFactory.parseResources("loopback.conf"))
                 .withFallback(ConfigFactory.load())
                 .resolve();

@@ -73,7 +73,7 @@ class ConsoleSqlTest {
         ActorSystem<Void> node = ActorSystem.create(
                 Behaviors.empty(),
                 "uitto",
-                ConfigFactory.parseString("uitto { cluster = billing, entities.shared-log = main }")
+                ConfigFactory.parseString("uitto { cluster = billing }")
                         .withFallback(OneNode.patientSettings(folder, port)));
         StringWriter out = new StringWriter();
         Thread console = new Thread(() -> new OperatorCommand()

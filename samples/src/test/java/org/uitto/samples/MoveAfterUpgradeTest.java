@@ -154,7 +154,7 @@ class MoveAfterUpgradeTest {
                 awaitSuccess(cluster, "move Account --to main --yes");
                 for (String node : cluster.nodes()) {
                     Files.writeString(
-                            cluster.configOf(node), "uitto.entities.shared-log = main\n", StandardOpenOption.APPEND);
+                            cluster.configOf(node), LocalCluster.SHARED_LOG, StandardOpenOption.APPEND);
                 }
                 restartEach(cluster, () -> writes.add(write(client, "busy")));
                 assertEquals(List.of(2L), writeAll(client));

@@ -26,7 +26,7 @@ class MoveCommandTest {
 
     @Test
     void movesATypeInAndOutAndExplainsRefusals() throws IOException {
-        try (NodeInThisProcess node = NodeInThisProcess.start(folder)) {
+        try (NodeInThisProcess node = NodeInThisProcess.withoutSharedLog(folder)) {
             SampleActor.ACCOUNTS.start(node.system());
             for (String id : List.of("anna", "bert")) {
                 ClusterSharding.get(node.system())

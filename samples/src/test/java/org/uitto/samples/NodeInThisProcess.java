@@ -1,5 +1,6 @@
 package org.uitto.samples;
 
+import com.typesafe.config.ConfigFactory;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.uitto.internal.testing.Waiting.waitAtMost;
 
@@ -25,6 +26,14 @@ record NodeInThisProcess(ActorSystem<Void> system, Path client) implements AutoC
     /** Starts a node with its files in {@code folder} and waits until it is the leader. */
     static NodeInThisProcess start(Path folder) throws IOException {
         return start(folder, OneNode.settings(folder, LoopbackPorts.one()));
+    }
+
+    /** Like {@link #start(Path)}, but each entity type gets a group of its own. */
+    static NodeInThisProcess withoutSharedLog(Path folder) throws IOException {
+        return start(
+                folder,
+                ConfigFactory.parseString("uitto.entities.shared-log = none")
+                        .withFallback(OneNode.settings(folder, LoopbackPorts.one())));
     }
 
     /** Like {@link #start(Path)}, with settings that extend those of {@link OneNode}. */

@@ -72,6 +72,7 @@ final class PaymentNode {
     static String settings(int port) {
         return """
                 include required(classpath("uitto.conf"))
+                uitto.entities.shared-log = none
                 pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %s }
                 uitto.proxy.give-up-after = 60 s
                 payment.event = "%s"

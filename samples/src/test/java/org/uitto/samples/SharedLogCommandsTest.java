@@ -73,7 +73,7 @@ class SharedLogCommandsTest {
         return Files.writeString(
                 folder.resolve("a.conf"), """
         include required(classpath("uitto.conf"))
-        uitto { node = a, members.a = "127.0.0.1:%s", data-directory = "%s", entities.shared-log = main, metrics.interval = 100 ms }
+        uitto { node = a, members.a = "127.0.0.1:%s", data-directory = "%s", metrics.interval = 100 ms }
         uitto { proxy.give-up-after = 60 s, messages.max-attempts = 1, journal { segment-size = 1 MiB, reserve = 1 MiB } }
         uitto-web.addresses.a = "127.0.0.1:%s"
         """.formatted(port, folder.resolve("a"), webPort) + settings);

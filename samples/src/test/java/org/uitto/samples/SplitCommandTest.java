@@ -33,7 +33,7 @@ class SplitCommandTest {
 
     @Test
     void splitsGroupsAndTypesAndExplainsRefusals() throws IOException {
-        try (NodeInThisProcess node = NodeInThisProcess.start(folder)) {
+        try (NodeInThisProcess node = NodeInThisProcess.withoutSharedLog(folder)) {
             SampleActor.ACCOUNTS.start(node.system());
             ClusterSharding.get(node.system())
                     .entityRefFor(Account.KEY, "anna")

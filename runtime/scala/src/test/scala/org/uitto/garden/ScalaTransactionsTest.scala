@@ -69,7 +69,7 @@ class ScalaTransactionsTest {
 
   @Test
   def commitsCommandsAndRecords(@TempDir folder: Path): Unit = {
-    val settings = ConfigFactory.parseString("uitto { raft.bootstrap-delay = off, proxy.give-up-after = 60 s, entities.shared-log = main }")
+    val settings = ConfigFactory.parseString("uitto { raft.bootstrap-delay = off, proxy.give-up-after = 60 s }")
     val system = ActorSystem[Any](Behaviors.empty, "barns", settings.withFallback(OneNode.settings(folder, PortAllocator.next())))
     try {
       val sharding = ClusterSharding(system)

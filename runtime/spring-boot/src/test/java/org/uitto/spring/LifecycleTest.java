@@ -118,7 +118,7 @@ class LifecycleTest {
             worker.system.complete(context.getBean(ActorSystem.class));
 
             assertEquals(
-                    "[entities-Counter, total]",
+                    "[shared-main, total]",
                     context.getBean(Raft.class).groups().toString());
             assertEquals(
                     List.of(),

@@ -101,7 +101,7 @@ class StarterTest {
         post("/counters/c?amount=1&key=1");
 
         await().until(() -> context.getBean(MeterRegistry.class).getMeters().stream()
-                .anyMatch(meter -> "entities-Counter".equals(meter.getId().getTag("group"))));
+                .anyMatch(meter -> "shared-main".equals(meter.getId().getTag("group"))));
         await().until(() -> context.getBean(CounterApplication.class).spans.getFinishedSpanItems().stream()
                 .anyMatch(span -> span.getName().equals("uitto.handle")));
     }

@@ -46,9 +46,6 @@ final class ErasureSimulation {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int STEPS = 60;
 
-    private static final SimulationConfig CONFIG = SimulationConfig.of(
-            ConfigFactory.parseString("uitto.erasure.delay = 300 ms").withFallback(Notebook.REGISTRATIONS));
-
     private final World world;
     private final SeededRandom random;
     private final SingleGroupCluster cluster;
@@ -76,7 +73,7 @@ final class ErasureSimulation {
         keepsEvents = random.chance(0.7);
         cluster = new SingleGroupCluster(
                 world,
-                world.boot(CONFIG),
+                world.boot(NotebookCluster.CONFIG),
                 NODES,
                 settings(),
                 random.chance(0.5) ? random.between(300, 2_000) : Long.MAX_VALUE,

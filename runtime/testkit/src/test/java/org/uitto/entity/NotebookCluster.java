@@ -1,5 +1,6 @@
 package org.uitto.entity;
 
+import com.typesafe.config.Config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -45,8 +46,9 @@ final class NotebookCluster extends SimulatedCluster {
     static final Duration TIMEOUT = Duration.ofSeconds(10);
     static final GroupId GROUP = new GroupId(Notebook.KEY.group());
     static final NodeId CLIENT = new NodeId("client");
-    private static final SimulationConfig CONFIG = SimulationConfig.of(
-            ConfigFactory.parseString("uitto.erasure.delay = 300 ms").withFallback(Notebook.REGISTRATIONS));
+    private static final Config OWN_GROUPS = ConfigFactory.parseString("uitto.entities.shared-log = none").withFallback(Notebook.REGISTRATIONS);
+    static final SimulationConfig CONFIG = SimulationConfig.of(
+            ConfigFactory.parseString("uitto.erasure.delay = 300 ms").withFallback(OWN_GROUPS));
 
     /** The fault in the code of each node. */
     final Map<NodeId, Notebook.Fault> faults = new HashMap<>();
@@ -151,14 +153,14 @@ final class NotebookCluster extends SimulatedCluster {
     void release(String name, List<NodeId> updated) {
         var next = world().boot(SimulationConfig.of(ConfigFactory.parseMap(
                         Map.of("uitto.release", name, "uitto.entities.shared-log-by-type.Neighbor", "main"))
-                .withFallback(Notebook.REGISTRATIONS)));
+                .withFallback(OWN_GROUPS)));
         updated.forEach(node -> update(node, next));
     }
 
     /** Gives the nodes and the client these settings at their next start. */
     void configure(String hocon) {
         var next = world().boot(
-                        SimulationConfig.of(ConfigFactory.parseString(hocon).withFallback(Notebook.REGISTRATIONS)));
+                        SimulationConfig.of(ConfigFactory.parseString(hocon).withFallback(OWN_GROUPS)));
         nodes().forEach(node -> update(node, next));
         update(CLIENT, next);
     }

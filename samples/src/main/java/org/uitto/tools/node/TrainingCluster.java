@@ -48,7 +48,7 @@ final class TrainingCluster implements AutoCloseable {
     private record Phase(int inFlight, long commandCount) {}
 
     /** Provides the configuration files and the temporary directory. Its node processes are never started. */
-    private final LocalCluster files = LocalCluster.create(ACTORS, new LocalCluster.Options(SETTINGS, List.of()));
+    private final LocalCluster files = LocalCluster.create(ACTORS, new LocalCluster.Options(LocalCluster.SHARED_LOG + SETTINGS, List.of()));
 
     private final List<ActorSystem<?>> systems = new ArrayList<>();
 

@@ -84,8 +84,7 @@ class ReadmeTest {
 
     @Test
     void theExamplesGiveTheirResults(@TempDir Path folder) throws IOException {
-        Config settings = ConfigFactory.parseString("uitto.entities.shared-log = main")
-                .withFallback(OneNode.patientSettings(folder, LoopbackPorts.one()));
+        Config settings = OneNode.patientSettings(folder, LoopbackPorts.one());
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "readme", settings);
         try {
             View<Wallet.Balance, Long> byBalance = View.of(

@@ -83,7 +83,7 @@ class ConsoleMonitorTest {
 
     @Test
     void thePartThatATypeHasLeftIsShownAsFormer(@TempDir Path folder) {
-        ActorSystem<Void> node = start(folder, Map.of("uitto.entities.shared-log", "main"));
+        ActorSystem<Void> node = start(folder, Map.of());
         try {
             ClusterSharding.get(node).init(Sequence.entity());
             String type = Sequence.TYPE_NAME;

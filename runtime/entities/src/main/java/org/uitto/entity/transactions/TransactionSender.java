@@ -306,7 +306,7 @@ final class TransactionSender {
                 "The transaction had no effect, because its entity types must be in one shared log, but " + type.name()
                         + route.log().map(log -> " is in " + log).orElse(" has its own group")
                         + (logOfFirst == null ? "" : ", and " + first.name() + " is in " + logOfFirst)
-                        + ". Set uitto.entities.shared-log before a type is created, or move it with \"uitto move "
+                        + ". Move it with \"uitto move "
                         + type.name() + " --to LOG\"; see docs/guide/transactions.md.");
     }
 

@@ -336,7 +336,7 @@ class TransactionProcessesTest {
                     System.getProperty("java.class.path"),
                     Node.class.getName(),
                     settings
-                            + "uitto { node = %s, data-directory = %s, entities.shared-log = main }"
+                            + "uitto { node = %s, data-directory = %s }"
                                     .formatted(
                                             node,
                                             ConfigUtil.quoteString(

@@ -187,6 +187,7 @@ class ChangedStateClassTest {
         system = ActorSystem.create(
                 Behaviors.empty(), "accounts", ConfigFactory.load(ConfigFactory.parseString("""
                 include required(classpath("uitto.conf"))
+                uitto.entities.shared-log = none
                 pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %1$s }
                 uitto { node = a, members.a = "127.0.0.1:%1$s" }
                 uitto { journal.directory = "%2$s/journal", snapshot-store.directory = "%2$s/snapshots" }

@@ -219,6 +219,7 @@ class IncompleteSnapshotTest {
         Config config = ConfigFactory.parseString(
                 """
                 include required(classpath("uitto.conf"))
+                uitto.entities.shared-log = none
                 uitto.kryo.registrations { "%s" = 3000, "%s" = 3001, "%s" = 3002 }
                 uitto.snapshot.retained-log-bytes = 1 B
                 uitto.journal.segment-size = 1 MiB

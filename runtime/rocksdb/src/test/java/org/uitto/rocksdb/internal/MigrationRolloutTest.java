@@ -386,6 +386,7 @@ class MigrationRolloutTest {
         addresses.forEach((member, address) -> settings.put("uitto.members." + member, address));
         Config config = ConfigFactory.parseString("""
                 include required(classpath("uitto.conf"))
+                uitto.entities.shared-log = none
                 uitto.kryo.registrations { "%s" = 1900 }
                 uitto { store.min-free-space = 64 MiB, proxy.give-up-after = 60 s }
                 """.formatted(type.getName()));

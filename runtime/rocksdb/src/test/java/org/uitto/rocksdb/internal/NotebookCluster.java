@@ -161,6 +161,7 @@ final class NotebookCluster implements AutoCloseable {
               journal { segment-size = 1 MiB, reserve = 1 MiB }
               store.min-free-space = 1 MiB
               snapshot.retained-log-bytes = 1 B
+              entities.shared-log = none
               erasure.delay = 500 ms
               proxy.give-up-after = 60 s
               raft.bootstrap-delay = off

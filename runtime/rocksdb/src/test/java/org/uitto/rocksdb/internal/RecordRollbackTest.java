@@ -186,6 +186,7 @@ class RecordRollbackTest {
     private ActorSystem<Void> start(Class<?> release, Map<String, String> settings) {
         Config config = ConfigFactory.parseString("""
                 include required(classpath("uitto.conf"))
+                uitto.entities.shared-log = none
                 uitto.kryo.registrations { "%s" = 1900 }
                 uitto { entities.store = %s, store.min-free-space = 64 MiB, proxy.give-up-after = 60 s }
                 """.formatted(release.getName(), store));

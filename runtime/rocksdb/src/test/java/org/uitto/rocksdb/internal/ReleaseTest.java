@@ -737,6 +737,7 @@ class ReleaseTest {
         Config config = ConfigFactory.parseString(
                 """
                 include required(classpath("uitto.conf"))
+                uitto.entities.shared-log = none
                 uitto.kryo.registrations."%s" = 3000
                 uitto { comparison.interval = off, erasure.delay = 10 ms, journal.segment-size = 1 MiB, store.min-free-space = 1 MiB }
                 """.formatted(release.events.apply(0).getClass().getName()));

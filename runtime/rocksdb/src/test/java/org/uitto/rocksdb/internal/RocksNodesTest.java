@@ -258,6 +258,7 @@ class RocksNodesTest {
                 folder.resolve(node + "/snapshots").toString());
         return ConfigFactory.load(ConfigFactory.parseMap(settings).withFallback(ConfigFactory.parseString("""
                 include required(classpath("uitto.conf"))
+                uitto.entities.shared-log = none
                 pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %s }
                 uitto.kryo.registrations { "%s" = 1000, "%s" = 1001 }
                 uitto.entities.store = disk

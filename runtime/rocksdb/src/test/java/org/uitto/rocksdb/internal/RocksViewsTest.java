@@ -316,6 +316,7 @@ class RocksViewsTest {
         systems.add(ActorSystem.create(
                 Behaviors.empty(), "people", ConfigFactory.load(ConfigFactory.parseString("""
                 include required(classpath("uitto.conf"))
+                uitto.entities.shared-log = none
                 pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %1$s }
                 uitto { node = a, members.a = "127.0.0.1:%1$s", entities.store = disk, erasure.delay = 10 ms }
                 uitto { journal.directory = "%2$s/journal", snapshot-store.directory = "%2$s/snapshots" }

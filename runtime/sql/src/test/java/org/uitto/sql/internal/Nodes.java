@@ -79,6 +79,7 @@ final class Nodes implements AutoCloseable {
                         include required(classpath("uitto.conf"))
                         pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %s }
                         uitto { node = %s, data-directory = %s, proxy.give-up-after = 60 s, store.min-free-space = 1 MiB }
+                        uitto.entities.shared-log = none
                         uitto.journal { segment-size = 4 MiB, reserve = 1 MiB }
                         """.formatted(
                                 ports.get(name),

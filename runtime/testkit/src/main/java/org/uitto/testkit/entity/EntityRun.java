@@ -94,7 +94,7 @@ public final class EntityRun {
     }
 
     /**
-     * Returns the transactions that a client has, if the kit's settings have {@code uitto.entities.shared-log}. {@code run} lets time pass, and the result of
+     * Returns the transactions that a client has. {@code run} lets time pass, and the result of
      * {@code submit} goes to {@link #await}. They may fail because of a fault.
      */
     public Transactions transactions() {

@@ -1,5 +1,7 @@
 package org.uitto.entity.records;
 
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.Config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -39,6 +41,7 @@ import org.uitto.testkit.entity.EntityTestKit;
 /** Checks that concurrent calls under faults are linearizable. Each update appends a different word, so a lost or repeated one shows. */
 @Tag(Seeds.TAG)
 class RecordsSimulationTest {
+    private static final Config OWN_GROUPS = ConfigFactory.parseString("uitto.entities.shared-log = none");
     private static final EntityTypeKey<RecordCommand<Note>> KEY = RecordBehavior.typeKey("Note");
     private static final View<Note, Note> ALL =
             View.of(KEY, "all", 1, (id, note) -> List.of(View.row(Key.of(id), note)));
@@ -106,6 +109,7 @@ class RecordsSimulationTest {
     void callsAreLinearizableAndTakeEffectOnceForEachKey() {
         EntityTestKit.of(Entity.of(KEY, context -> new RecordBehavior<Note>(context) {})
                         .withViews(ALL))
+                .config(OWN_GROUPS)
                 .faults(Faults.random())
                 .seeds(1, Seeds.count(2, 30))
                 .check(this::script);
@@ -127,6 +131,7 @@ class RecordsSimulationTest {
         AtomicInteger answerCount = new AtomicInteger();
         EntityTestKit.of(Entity.of(KEY, context -> new RecordBehavior<Note>(context) {})
                         .withViews(numbers))
+                .config(OWN_GROUPS)
                 .faults(Faults.random())
                 .seeds(1, Seeds.count(1, 10))
                 .check(run -> {

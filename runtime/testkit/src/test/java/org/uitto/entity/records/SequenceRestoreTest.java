@@ -104,7 +104,7 @@ class SequenceRestoreTest {
 
     @Test
     void aTypeThatReactsToRestoresIsNotSplitAfterOne() throws IOException {
-        run(node("original"), system -> {
+        run(ConfigFactory.parseString("uitto.entities.shared-log = none").withFallback(node("original")), system -> {
             ClusterSharding.get(system).init(parsingIds().withExampleId("north:0"));
             assertEquals(Sequence.BLOCK_SIZE, reserveParsed(system));
             backUp(system, "first");

@@ -126,7 +126,6 @@ class DelayedFirstCallTest {
     private static void check(
             Delay delay, Class<? extends Throwable> refusal, BiFunction<EntityRun, Caller, CompletionStage<?>> call) {
         EntityTestKit.in(_ -> Clinic.entities())
-                .config(ConfigFactory.parseString("uitto.entities.shared-log = main"))
                 .seeds(1, 1)
                 .check(run -> {
                     Records<Owner> owners = run.records(Owner.KEY);

@@ -109,7 +109,7 @@ class TransactionsGuideTest {
         types.add(Entity.of(Counter.KEY, context -> new RecordBehavior<Counter>(context) {}));
         types.add(Entity.of(Invoice.KEY, context -> new RecordBehavior<Invoice>(context) {}));
         return EntityTestKit.in(_ -> types)
-                .config(ConfigFactory.parseString("uitto.entities.shared-log = main\n" + settings))
+                .config(ConfigFactory.parseString(settings))
                 .seeds(1, 1);
     }
 

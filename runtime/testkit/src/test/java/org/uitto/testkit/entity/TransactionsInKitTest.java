@@ -58,7 +58,7 @@ class TransactionsInKitTest {
 
     private static EntityTestKit kit(String settings) {
         return EntityTestKit.in(_ -> Clinic.entities())
-                .config(ConfigFactory.parseString("uitto.entities.shared-log = main\n" + settings))
+                .config(ConfigFactory.parseString(settings))
                 .seeds(1, 1);
     }
 

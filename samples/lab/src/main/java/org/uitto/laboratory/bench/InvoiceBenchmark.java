@@ -164,7 +164,7 @@ public final class InvoiceBenchmark implements Callable<Integer> {
                     folder.resolve(node + ".conf"),
                     common
                             + members
-                            + "uitto { node = %s, data-directory = %s, entities { shared-log = main, store = %s } }"
+                            + "uitto { node = %s, data-directory = %s, entities.store = %s }"
                                     .formatted(
                                             node,
                                             ConfigUtil.quoteString(

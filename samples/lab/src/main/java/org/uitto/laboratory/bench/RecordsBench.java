@@ -44,10 +44,9 @@ final class RecordsBench implements Benchmark {
     private static final long HEAP_BYTES_PER_RECORD = 1_500;
 
     /** Three nodes that start at once on a small machine would disturb each other's elections. */
-    private static final String SETTINGS = """
+    private static final String SETTINGS = LocalCluster.SHARED_LOG + """
             uitto.raft.election-timeout { min = 2 s, max = 3 s }
             uitto.erasure.delay = 100 ms
-            uitto.entities.shared-log = main
             uitto.entities.store =\s""";
 
     private interface Step {

@@ -22,12 +22,15 @@ import org.uitto.tools.server.LoopbackPorts;
 
 /**
  * A cluster of node processes on free ports of this machine, with the settings of {@code config/cluster.conf} and fresh
- * data in a temporary directory. The processes and the directory are removed by {@link #close}, or when this process
+ * data in a temporary directory. Each entity type has groups of its own, unless the options have {@link #SHARED_LOG}. The processes and the directory are removed by {@link #close}, or when this process
  * exits. Thread-safe.
  */
 public final class LocalCluster implements AutoCloseable {
     /** The default node ids. */
     public static final List<String> NODES = List.of("a", "b", "c");
+
+    /** The setting that puts the entity types into one log, as in an application. */
+    public static final String SHARED_LOG = "uitto.entities.shared-log = main\n";
 
     /** The class path of this process, which is also the default for nodes. */
     public static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
@@ -155,6 +158,7 @@ public final class LocalCluster implements AutoCloseable {
                     uitto.members = null
                     uitto.members { %s }
                     uitto.contact-points = [%s]
+                    uitto.entities.shared-log = none
                     uitto.journal { directory = "%s", segment-size = 16 MiB }
                     uitto.snapshot-store.directory = "%s"
                     uitto-web.addresses = null

@@ -24,7 +24,7 @@ class ConsistencyCheckerTest {
     void findsPartsOfTransactions(@TempDir Path folder) {
         String settings = """
                 include required(classpath("uitto.conf"))
-                uitto { node = a, data-directory = %s, members.a = "127.0.0.1:%s", entities.shared-log = main }
+                uitto { node = a, data-directory = %s, members.a = "127.0.0.1:%s" }
                 """.formatted(ConfigUtil.quoteString(folder.toString()), LoopbackPorts.one());
         ActorSystem<Void> system =
                 ActorSystem.create(Behaviors.empty(), "uitto", ConfigFactory.load(ConfigFactory.parseString(settings)));

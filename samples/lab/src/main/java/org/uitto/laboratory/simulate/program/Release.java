@@ -202,9 +202,7 @@ public final class Release {
                 "pekko.actor.serialization-bindings",
                 Values.Value.class,
                 program.has(Feature.JACKSON) ? "jackson-json" : "uitto-kryo"));
-        if (namesSharedLog()) {
-            lines.add("uitto.entities.shared-log = " + Sharing.LOG);
-        }
+        lines.add("uitto.entities.shared-log = " + (namesSharedLog() ? Sharing.LOG : "none"));
         if (!program.has(Feature.JACKSON)) {
             lines.addAll(kryoIds());
         } else if (has(Edit.ADD_FIELD)) {

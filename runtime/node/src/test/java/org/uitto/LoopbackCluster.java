@@ -39,7 +39,9 @@ public final class LoopbackCluster implements AutoCloseable {
 
     /** A module without entities does not know the setting. */
     private static final Config OWN_GROUPS = ConfigFactory.parseString(
-            ConfigFactory.defaultReference().hasPath("uitto.entities.shared-log") ? "uitto.entities.shared-log = none" : "");
+            ConfigFactory.defaultReference().hasPath("uitto.entities.shared-log")
+                    ? "uitto.entities.shared-log = none"
+                    : "");
 
     private static final String DATA_DIRECTORY = "uitto.data-directory";
 

@@ -486,7 +486,7 @@ class ExportCommandTest {
 
     @Test
     void onlyAnExportNeedsTheFifthVersion() throws IOException {
-        start(KRYO + "uitto.raft.initial-protocol-version = 4", "a");
+        start(KRYO + "uitto.raft.initial-protocol-version = 4, uitto.entities.shared-log = none", "a");
         write(List.of("one"), "hello");
 
         CommandRun refused = run("export", "Note");

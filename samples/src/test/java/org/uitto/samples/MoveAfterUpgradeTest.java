@@ -153,8 +153,7 @@ class MoveAfterUpgradeTest {
                         writes.stream().map(CompletableFuture::join).toList());
                 awaitSuccess(cluster, "move Account --to main --yes");
                 for (String node : cluster.nodes()) {
-                    Files.writeString(
-                            cluster.configOf(node), LocalCluster.SHARED_LOG, StandardOpenOption.APPEND);
+                    Files.writeString(cluster.configOf(node), LocalCluster.SHARED_LOG, StandardOpenOption.APPEND);
                 }
                 restartEach(cluster, () -> writes.add(write(client, "busy")));
                 assertEquals(List.of(2L), writeAll(client));

@@ -39,7 +39,8 @@ class RetireCommandTest {
     private final int port = LoopbackPorts.one();
 
     private NodeInThisProcess start(String settings) throws IOException {
-        Config all = ConfigFactory.parseString(settings + "\nuitto.journal { segment-size = 1 MiB, reserve = 1 MiB }\nuitto.entities.shared-log = none")
+        Config all = ConfigFactory.parseString(settings
+                        + "\nuitto.journal { segment-size = 1 MiB, reserve = 1 MiB }\nuitto.entities.shared-log = none")
                 .withFallback(OneNode.patientSettings(folder, port));
         return NodeInThisProcess.start(folder, all);
     }

@@ -118,8 +118,7 @@ class LifecycleTest {
             worker.system.complete(context.getBean(ActorSystem.class));
 
             assertEquals(
-                    "[shared-main, total]",
-                    context.getBean(Raft.class).groups().toString());
+                    "[shared-main, total]", context.getBean(Raft.class).groups().toString());
             assertEquals(
                     List.of(),
                     Stream.of("uittoMetrics", "uittoTracing", ProblemResponses.class.getName())

@@ -47,7 +47,8 @@ final class DiaryCluster extends SimulatedCluster {
         super(
                 world,
                 world.boot(SimulationConfig.of(ConfigFactory.parseString(
-                        Diary.REGISTRATIONS + "uitto.entities.shared-log = none\nuitto.snapshot.retained-log-bytes = " + LOG_BYTES + "\n" + settings))),
+                        Diary.REGISTRATIONS + "uitto.entities.shared-log = none\nuitto.snapshot.retained-log-bytes = "
+                                + LOG_BYTES + "\n" + settings))),
                 nodes("n", nodeCount),
                 new ClusterSettings(raft(Duration.ofMillis(nodeCount == 1 ? 10_000 : 200)), LOG_BYTES)
                         .keepsEvents(true));

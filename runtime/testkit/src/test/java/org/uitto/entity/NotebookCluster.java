@@ -1,9 +1,9 @@
 package org.uitto.entity;
 
-import com.typesafe.config.Config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,7 +46,8 @@ final class NotebookCluster extends SimulatedCluster {
     static final Duration TIMEOUT = Duration.ofSeconds(10);
     static final GroupId GROUP = new GroupId(Notebook.KEY.group());
     static final NodeId CLIENT = new NodeId("client");
-    private static final Config OWN_GROUPS = ConfigFactory.parseString("uitto.entities.shared-log = none").withFallback(Notebook.REGISTRATIONS);
+    private static final Config OWN_GROUPS =
+            ConfigFactory.parseString("uitto.entities.shared-log = none").withFallback(Notebook.REGISTRATIONS);
     static final SimulationConfig CONFIG = SimulationConfig.of(
             ConfigFactory.parseString("uitto.erasure.delay = 300 ms").withFallback(OWN_GROUPS));
 

@@ -48,7 +48,8 @@ final class TrainingCluster implements AutoCloseable {
     private record Phase(int inFlight, long commandCount) {}
 
     /** Provides the configuration files and the temporary directory. Its node processes are never started. */
-    private final LocalCluster files = LocalCluster.create(ACTORS, new LocalCluster.Options(LocalCluster.SHARED_LOG + SETTINGS, List.of()));
+    private final LocalCluster files =
+            LocalCluster.create(ACTORS, new LocalCluster.Options(LocalCluster.SHARED_LOG + SETTINGS, List.of()));
 
     private final List<ActorSystem<?>> systems = new ArrayList<>();
 
@@ -108,7 +109,7 @@ final class TrainingCluster implements AutoCloseable {
             try {
                 CompletableFuture.anyOf(failure, load.drained()).get();
             } finally {
-                var unused = load.stop();
+                var _ = load.stop();
             }
         }
         return PHASES.stream().mapToLong(Phase::commandCount).sum();

@@ -50,7 +50,8 @@ final class ShopCluster implements AutoCloseable {
         this.jdbcUrl = "jdbc:postgresql://" + server.address() + "/shop?user=uitto";
         this.javaOptions = javaOptions;
         database.setURL(jdbcUrl);
-        files = LocalCluster.create(SampleActor.ACCOUNTS, new LocalCluster.Options(LocalCluster.SHARED_LOG + settings, List.of()));
+        files = LocalCluster.create(
+                SampleActor.ACCOUNTS, new LocalCluster.Options(LocalCluster.SHARED_LOG + settings, List.of()));
         client = ActorSystems.startClient(ShopNode.load(files.clientConfig()));
     }
 

@@ -156,7 +156,7 @@ final class TransactionSender {
             waiting.add(place, added);
             hasWaiting = true;
         }
-        var unused = ready.whenComplete((_, _) -> sendReady());
+        var _ = ready.whenComplete((_, _) -> sendReady());
         node.schedule(request.timeout, () -> expire(added));
     }
 

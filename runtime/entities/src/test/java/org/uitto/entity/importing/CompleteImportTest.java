@@ -70,6 +70,7 @@ class CompleteImportTest {
                 "tills",
                 ConfigFactory.parseString(Till.REGISTRATIONS + """
                                 uitto.raft.initial-protocol-version = 1
+                                uitto.entities.shared-log = none
                                 h2 {
                                   profile = "slick.jdbc.H2Profile$"
                                   db { url = "%s", driver = org.h2.Driver, numThreads = 2, maxConnections = 2, minConnections = 1 }

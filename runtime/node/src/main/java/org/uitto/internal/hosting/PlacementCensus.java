@@ -22,6 +22,9 @@ import org.uitto.role.GroupStatus;
  * @param cannotHave tells whether the node at an address, which has not replied, is known to lack a group
  */
 public record PlacementCensus(Census census, BiPredicate<String, GroupId> cannotHave) {
+    private static final String UPGRADE =
+            ". Update all nodes, then run \"uitto upgrade\". Or give the type \"none\" in uitto.entities.shared-log-by-type";
+
     public static boolean isLog(GroupId group) {
         return SharedLog.mayBeLog(group);
     }
@@ -84,7 +87,7 @@ public record PlacementCensus(Census census, BiPredicate<String, GroupId> cannot
                 .map(node -> node.isStarting()
                         ? "the node at " + node.address() + " is starting"
                         : "a shared log needs protocol version 7, and the node at " + node.address() + " uses version "
-                                + node.version() + ". Update all nodes, then run \"uitto upgrade\"");
+                                + node.version() + UPGRADE);
     }
 
     /** Returns why {@code log} must not add {@code type} yet. The census shows that it may only if it has read the journals. */
@@ -102,7 +105,7 @@ public record PlacementCensus(Census census, BiPredicate<String, GroupId> cannot
                 .or(() -> leader.map(status -> status.configuration().version())
                         .filter(version -> version < ProtocolVersion.SEVENTH)
                         .map(version -> "a shared log needs protocol version 7, and " + log + " uses version " + version
-                                + ". Update all nodes, then run \"uitto upgrade\""));
+                                + UPGRADE));
     }
 
     private Optional<String> obstacleOn(NodeCensus node, GroupId type, GroupId log, boolean isMember) {

@@ -270,7 +270,14 @@ abstract class MoveScenarios {
                 : "pekko.remote.artery.canonical { hostname = \"127.0.0.1\", port = 0 }";
         Stream<String> members =
                 ports.keySet().stream().map(each -> "uitto.members." + each + " = \"" + address(each) + "\"");
-        String all = Stream.concat(members, Stream.of("uitto.proxy.give-up-after = 80 s", "uitto.entities.shared-log = none", role, common, own))
+        String all = Stream.concat(
+                        members,
+                        Stream.of(
+                                "uitto.proxy.give-up-after = 80 s",
+                                "uitto.entities.shared-log = none",
+                                role,
+                                common,
+                                own))
                 .collect(Collectors.joining("\n"));
         return ConfigFactory.load(
                 ConfigFactory.parseString(all).withFallback(ConfigFactory.parseResources("uitto.conf")));

@@ -425,6 +425,8 @@ class RecordsTest {
                         "127.0.0.1:" + PortAllocator.next(),
                         "uitto.data-directory",
                         folder.toString(),
+                        "uitto.entities.shared-log",
+                        "none",
                         "uitto.raft.initial-protocol-version",
                         "6"));
         try {

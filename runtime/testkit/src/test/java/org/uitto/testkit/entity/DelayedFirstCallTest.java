@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.params.provider.EnumSource.Mode.EXCLUDE;
 
-import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -125,35 +124,33 @@ class DelayedFirstCallTest {
 
     private static void check(
             Delay delay, Class<? extends Throwable> refusal, BiFunction<EntityRun, Caller, CompletionStage<?>> call) {
-        EntityTestKit.in(_ -> Clinic.entities())
-                .seeds(1, 1)
-                .check(run -> {
-                    Records<Owner> owners = run.records(Owner.KEY);
-                    run.transact(tx -> tx.create(Owner.KEY, "old", new Owner("old@")));
-                    run.await(owners.create("holder", WANTED));
-                    NodeId leader = run.cluster().leaderOf(LOG).orElseThrow();
-                    Raft raft = run.cluster().processOf(leader).orElseThrow().raft();
-                    Caller other = new Caller(Transactions.simulated(raft, (_, _) -> {}), () -> {});
-                    SimulatedNetwork network = run.cluster().world().network();
-                    // The first write has a valid mark then, so that only the fence of its repeat stops it.
-                    run.await(createWithKey(run.transactions(), "first"));
-                    Caller delayed = new Caller(run.transactions(), prepare(delay, network, leader));
+        EntityTestKit.in(_ -> Clinic.entities()).seeds(1, 1).check(run -> {
+            Records<Owner> owners = run.records(Owner.KEY);
+            run.transact(tx -> tx.create(Owner.KEY, "old", new Owner("old@")));
+            run.await(owners.create("holder", WANTED));
+            NodeId leader = run.cluster().leaderOf(LOG).orElseThrow();
+            Raft raft = run.cluster().processOf(leader).orElseThrow().raft();
+            Caller other = new Caller(Transactions.simulated(raft, (_, _) -> {}), () -> {});
+            SimulatedNetwork network = run.cluster().world().network();
+            // The first write has a valid mark then, so that only the fence of its repeat stops it.
+            run.await(createWithKey(run.transactions(), "first"));
+            Caller delayed = new Caller(run.transactions(), prepare(delay, network, leader));
 
-                    assertFails(ReplicationException.UnknownOutcome.class, run, call.apply(run, delayed));
-                    // The repeat needs no lookup then, which would be a fence itself.
-                    run.await(on(run, leader, () -> createWithKey(other.transactions, "second")));
-                    assertFails(refusal, run, on(run, leader, () -> call.apply(run, other)));
-                    run.await(on(run, leader, () -> owners.delete("holder")));
-                    if (delay == Delay.LOST_BEFORE_A_FAILOVER) {
-                        run.cluster().restart(leader);
-                    }
-                    network.healAll();
-                    run.runFor(Duration.ofSeconds(15));
+            assertFails(ReplicationException.UnknownOutcome.class, run, call.apply(run, delayed));
+            // The repeat needs no lookup then, which would be a fence itself.
+            run.await(on(run, leader, () -> createWithKey(other.transactions, "second")));
+            assertFails(refusal, run, on(run, leader, () -> call.apply(run, other)));
+            run.await(on(run, leader, () -> owners.delete("holder")));
+            if (delay == Delay.LOST_BEFORE_A_FAILOVER) {
+                run.cluster().restart(leader);
+            }
+            network.healAll();
+            run.runFor(Duration.ofSeconds(15));
 
-                    assertEquals(Optional.empty(), run.lookup(Owner.EMAIL, Key.of("taken@")));
-                    run.await(call.apply(run, new Caller(run.transactions(), () -> {})));
-                    assertEquals(Optional.of(WANTED), run.await(owners.find(Owner.EMAIL, Key.of("taken@"))));
-                });
+            assertEquals(Optional.empty(), run.lookup(Owner.EMAIL, Key.of("taken@")));
+            run.await(call.apply(run, new Caller(run.transactions(), () -> {})));
+            assertEquals(Optional.of(WANTED), run.await(owners.find(Owner.EMAIL, Key.of("taken@"))));
+        });
     }
 
     private static CompletionStage<?> createWithKey(Transactions transactions, String id) {

@@ -81,7 +81,8 @@ class EntityLifeTest {
 
     private static void simulate(Tally tally, String settings, Consumer<EntityRun> script) {
         EntityTestKit.of(Entity.of(KEY, context -> tally.behavior(context.getEntityId())))
-                .config(ConfigFactory.parseString("uitto.entities.shared-log = none\n" + settings).withFallback(Tally.CONFIG))
+                .config(ConfigFactory.parseString("uitto.entities.shared-log = none\n" + settings)
+                        .withFallback(Tally.CONFIG))
                 .replay("1", script);
     }
 

@@ -99,7 +99,8 @@ final class Office extends ReplicatedBehavior<Office.Command, String, Office.Rec
     static EntityTestKit kit(String settings) {
         return EntityTestKit.of(entity())
                 .config(ConfigFactory.parseString(
-                                "uitto { pieces.max-bytes = 64 KiB, replica.max-event-bytes = 64 KiB, entities.shared-log = none }\n" + settings)
+                                "uitto { pieces.max-bytes = 64 KiB, replica.max-event-bytes = 64 KiB, entities.shared-log = none }\n"
+                                        + settings)
                         .withFallback(REGISTRATIONS));
     }
 

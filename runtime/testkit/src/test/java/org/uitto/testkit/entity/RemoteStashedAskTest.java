@@ -37,7 +37,8 @@ class RemoteStashedAskTest {
     @ValueSource(ints = {4, 5})
     void aClientGetsTheErrorOrALargeReply(int version, @TempDir Path folder) {
         int port = LoopbackCluster.nextFreePort();
-        Config settings = ConfigFactory.parseString("uitto.raft.initial-protocol-version = " + version)
+        Config settings = ConfigFactory.parseString(
+                        "uitto.entities.shared-log = none, uitto.raft.initial-protocol-version = " + version)
                 .withFallback(Office.REGISTRATIONS)
                 .withFallback(OneNode.patientSettings(folder, port));
         ActorSystem<Void> node = ActorSystem.create(Behaviors.empty(), "offices", settings);

@@ -180,7 +180,7 @@ class TransactionsInKitTest {
 
     /** Its first write is refused without the owner, and changes no reply. So only the query can show a conflict. */
     private static void addPet(EntityRun run, String owner, String pet) {
-        var unused = run.transactions().submit(tx -> {
+        var _ = run.transactions().submit(tx -> {
             tx.<RecordCommand<Owner>, RecordCommand.Reply<Owner>>write(
                     run.entityRefFor(Owner.KEY, owner),
                     replyTo -> new RecordCommand.Replace<>(

@@ -49,7 +49,8 @@ final class Wallet extends ReplicatedBehavior<Wallet.Command, Wallet.Changed, Wa
 
     static EntityTestKit kit(String settings) {
         return EntityTestKit.in(_ -> TYPES)
-                .config(ConfigFactory.parseString("uitto.entities.shared-log = none\n" + settings).withFallback(CONFIG))
+                .config(ConfigFactory.parseString("uitto.entities.shared-log = none\n" + settings)
+                        .withFallback(CONFIG))
                 .seeds(1, 1);
     }
 

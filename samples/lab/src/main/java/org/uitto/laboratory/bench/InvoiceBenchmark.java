@@ -134,7 +134,7 @@ public final class InvoiceBenchmark implements Callable<Integer> {
             sharding.init(Entity.of(CUSTOMER, context -> new RecordBehavior<Customer>(context) {}));
             sharding.init(Entity.of(INVOICE, context -> new RecordBehavior<Invoice>(context) {}));
             sharding.init(Entity.of(VISIT, context -> new RecordBehavior<Visit>(context) {}));
-            var unused = System.in.read(); // Returns when the benchmark's process has ended.
+            var _ = System.in.read(); // Returns when the benchmark's process has ended.
             Runtime.getRuntime().halt(0);
         }
         folder = Files.createTempDirectory("uitto-invoices");

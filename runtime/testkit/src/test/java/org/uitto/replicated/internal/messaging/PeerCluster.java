@@ -70,7 +70,8 @@ final class PeerCluster extends SimulatedCluster {
     }
 
     static SimulationConfig config(String settings) {
-        return SimulationConfig.of(ConfigFactory.parseString("uitto.entities.shared-log = none\n" + settings).withFallback(Peer.REGISTRATIONS));
+        return SimulationConfig.of(ConfigFactory.parseString("uitto.entities.shared-log = none\n" + settings)
+                .withFallback(Peer.REGISTRATIONS));
     }
 
     void startAll() {

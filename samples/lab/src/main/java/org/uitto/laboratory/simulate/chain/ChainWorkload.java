@@ -47,8 +47,8 @@ import org.uitto.testkit.internal.invariants.CommandInvariants;
 
 /** Runs {@link HashChain} entities. The first phase is checked against the committed logs, and the second by {@link LedgerChecker} and an event reader. */
 public final class ChainWorkload implements Workload {
-    private static final SimulationConfig CONFIG =
-            SimulationConfig.of(ConfigFactory.parseString(HashChain.REGISTRATIONS + "uitto { erasure.delay = 300 ms, entities.shared-log = none }"));
+    private static final SimulationConfig CONFIG = SimulationConfig.of(ConfigFactory.parseString(
+            HashChain.REGISTRATIONS + "uitto { erasure.delay = 300 ms, entities.shared-log = none }"));
     private static final String NOT_SERVED = "A client was not served although a majority is healthy";
 
     private final EntityCluster cluster;

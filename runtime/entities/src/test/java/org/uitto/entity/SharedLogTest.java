@@ -451,9 +451,24 @@ class SharedLogTest {
 
     @Test
     @Tag("thorough")
-    void aStreamHasEveryEventOrFails() {
+    void anEntityKeepsItsEventsByDefault() {
         create(LINE + "uitto.snapshot.retained-log-bytes = 1 B", List.of("a"));
         ActorSystem<Void> system = start("a", "");
+        put(system, Purse.KEY, "anna", 2);
+
+        for (int i = 0; i < 3; i++) {
+            put(system, KEPT, "anna", 3);
+            snapshot("a");
+        }
+
+        assertEquals(List.of(new Purse.Changed(2)), eventsOf(system, Purse.KEY, EventOffset.NONE));
+    }
+
+    @Test
+    @Tag("thorough")
+    void aStreamHasEveryEventOrFails() {
+        create(LINE + "uitto.snapshot.retained-log-bytes = 1 B", List.of("a"));
+        ActorSystem<Void> system = start("a", "uitto.events.keep = log");
         put(system, KEPT, "anna", 1);
         put(system, Purse.KEY, "anna", 2);
         EventOffset afterFirst = joined(Events.of(system).endOffset(Purse.KEY).runWith(Sink.head(), system));

@@ -9,8 +9,11 @@ import java.lang.annotation.Target;
 
 /**
  * Decides whether the events of a behavior stay readable after a snapshot has replaced them. Projections that start later, rebuilds and
- * exports need them; keeping them writes each event twice. It overrides {@code uitto.events.keep}, except that a duration there still
- * limits how long they are kept.
+ * exports need them; keeping them writes each event twice.
+ *
+ * <p>By default, entities with their own events keep them, and {@code @KeepEvents(false)} opts out. Records, durable states without a tag, and
+ * single actors other than an {@link EventSourcedBehavior} need the annotation to keep theirs. It overrides {@code uitto.events.keep}, except
+ * that a duration there still limits how long they are kept.
  */
 @Documented
 @Inherited

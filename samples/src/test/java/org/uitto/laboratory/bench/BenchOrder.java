@@ -15,9 +15,11 @@ import org.uitto.laboratory.workload.TextEntity.Write;
 import org.uitto.laboratory.workload.TextEntity.Written;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.KeepEvents;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /** The entity of {@link ViewsBenchmark}. It stores the last payload; a command with an empty one only reads. */
+@KeepEvents(false)
 public final class BenchOrder extends ReplicatedBehavior<Write, Written, Text> {
     static final int PER_CUSTOMER = 100;
 

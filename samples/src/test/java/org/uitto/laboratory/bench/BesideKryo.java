@@ -42,6 +42,7 @@ final class BesideKryo implements AutoCloseable {
     private static final String SHARED_SETTINGS = """
             uitto.members { a = "127.0.0.1:%d", b = "127.0.0.1:%d", c = "127.0.0.1:%d" }
             uitto.proxy.give-up-after = 60 s
+            uitto.events.keep = log
             pekko {
               loglevel = ERROR
               actor.provider = remote

@@ -32,7 +32,6 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
-import org.uitto.replicated.KeepEvents;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.ReplicatedFlow;
 import org.uitto.samples.counter.Counter;
@@ -50,7 +49,6 @@ class GuideExamplesTest {
     private final PrintWriter out = new PrintWriter(printed);
     private ActorSystem<Void> system;
 
-    @KeepEvents
     static final class Show extends ReplicatedBehavior<Show.Command, Show.Booked, Show.State> {
         static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Show");
 
@@ -91,7 +89,6 @@ class GuideExamplesTest {
         }
     }
 
-    @KeepEvents
     static final class Purse extends ReplicatedBehavior<Purse.Command, Purse.Changed, Long> {
         static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Purse");
 

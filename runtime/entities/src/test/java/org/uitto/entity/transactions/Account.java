@@ -15,10 +15,8 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.EventSourcedBehavior;
-import org.uitto.replicated.KeepEvents;
 
 /** An account as it is ported from Pekko. */
-@KeepEvents
 public final class Account extends EventSourcedBehavior<Account.Command, Account.Booked, Long> {
     public static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Account");
 

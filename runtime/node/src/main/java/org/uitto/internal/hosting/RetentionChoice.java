@@ -24,29 +24,28 @@ final class RetentionChoice {
         this.scope = scope;
     }
 
-    /** Returns whether {@code group} retains its events. Logs once for each behavior class that loses them by default. */
+    /** Returns whether {@code group} retains its events. Logs once for each class of single actors that loses them by default. */
     boolean retains(GroupId group, ReplicatedBehavior<?, ?, ?> behavior) {
         StateMachineDefinition<?, ?, ?> definition = StateMachineDefinition.of(behavior);
         Class<?> type = definition.behaviorClass();
         KeepEvents choice = type.getAnnotation(KeepEvents.class);
         if (choice != null) {
             return choice.value();
-        } else if (scope != Scope.PORTED) {
+        } else if (scope != Scope.AUTO) {
             return scope == Scope.ALL;
         } else if (DurableStateBehavior.class.isAssignableFrom(type)) {
             return hasTag(type);
-        } else if (EventSourcedBehavior.class.isAssignableFrom(type)) {
-            return true; // It was written for a journal whose queries start at the first event.
+        } else if (definition.hostsEntities() || EventSourcedBehavior.class.isAssignableFrom(type)) {
+            return true;
         }
+        // A single actor cannot be rebuilt, and is often only its state.
         if (!type.getPackageName().equals("org.uitto.lease") && reported.add(type)) {
-            String message = "Snapshots will discard the events of " + type.getName() + " (group " + group
-                    + "), so that later projections, rebuilds and exports cannot read them. To keep them, annotate the class with"
-                    + " @KeepEvents. To accept this, use @KeepEvents(false) or set uitto.events.keep = log.";
-            if (definition.hostsEntities()) {
-                LOG.warn(message);
-            } else {
-                LOG.info(message); // A single actor cannot be rebuilt, and is often only its state.
-            }
+            LOG.info(
+                    "Snapshots will discard the events of the single actor {} (group {}), so that later projections cannot"
+                            + " read them. To keep them, annotate the class with @KeepEvents. To accept this, use"
+                            + " @KeepEvents(false) or set uitto.events.keep = log.",
+                    type.getName(),
+                    group);
         }
         return false;
     }

@@ -14,8 +14,8 @@ public record EventSettings(Scope scope, Optional<Duration> keep) {
     public enum Scope {
         NONE,
 
-        /** The groups of behaviors that were written for a Pekko journal, which keeps all events. */
-        PORTED,
+        /** The entities that have their own events, and the behaviors that were written for the queries of a Pekko journal. */
+        AUTO,
         ALL
     }
 }

@@ -372,11 +372,12 @@ public record UittoSettings(
                 duration(config, "uitto.proxy.give-up-after"));
     }
 
-    private static EventSettings events(Config config) {
+    /** Reads {@code uitto.events.keep}. */
+    public static EventSettings events(Config config) {
         String path = "uitto.events.keep";
         String keep = config.getString(path);
         if (keep.equals("auto")) {
-            return new EventSettings(EventSettings.Scope.PORTED, Optional.empty());
+            return new EventSettings(EventSettings.Scope.AUTO, Optional.empty());
         } else if (keep.equals("log")) {
             return new EventSettings(EventSettings.Scope.NONE, Optional.empty());
         } else if (keep.equals("all")) {

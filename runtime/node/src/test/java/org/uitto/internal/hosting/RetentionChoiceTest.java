@@ -83,8 +83,8 @@ class RetentionChoiceTest {
     }
 
     @Test
-    void theDefaultIsReportedOnceForAllGroupsOfAClass() {
-        RetentionChoice choice = new RetentionChoice(Scope.PORTED);
+    void theDefaultOfSingleActorsIsReportedOnceForAClass() {
+        RetentionChoice choice = new RetentionChoice(Scope.AUTO);
 
         assertFalse(choice.retains(GROUP, new Undecided()));
         assertFalse(choice.retains(new GroupId("second"), new Undecided()));

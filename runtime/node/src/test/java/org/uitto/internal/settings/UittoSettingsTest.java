@@ -62,7 +62,7 @@ class UittoSettingsTest {
     @Test
     void parsesEventRetention() throws IOException {
         assertEquals(
-                new EventSettings(EventSettings.Scope.PORTED, Optional.empty()),
+                new EventSettings(EventSettings.Scope.AUTO, Optional.empty()),
                 UittoSettings.of(config(""), "system").events());
         assertEquals(
                 new EventSettings(EventSettings.Scope.NONE, Optional.empty()),

@@ -11,14 +11,12 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Immutable;
-import org.uitto.replicated.KeepEvents;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /**
  * A bank account. A transfer debits it, and credits the recipient with a durable message. Stored data may also have <em>numbered</em> transfers, which
  * stay in the sender's state until {@link Teller#finish} has delivered them.
  */
-@KeepEvents
 public final class Account extends ReplicatedBehavior<Account.Command, Account.Event, Account.State> {
     /** The entity type of accounts. */
     public static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Account");

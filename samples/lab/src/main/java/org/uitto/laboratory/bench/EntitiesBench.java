@@ -62,6 +62,7 @@ final class EntitiesBench implements Benchmark {
     /** Balances the leaders quickly, before the measurement starts. */
     private static final String SETTINGS = """
             uitto.entities { groups = %s, store = %s }
+            uitto.events.keep = log
             uitto.leaders { check-interval = 1 s, settle-after = 1 s }
             """;
 

@@ -36,7 +36,8 @@ final class EntityGrowthBench implements Benchmark {
         List<String> javaOptions = new ArrayList<>(EntitiesBench.javaOptions(count));
         javaOptions.add(NodeFootprint.CLEAR_SOFT_REFERENCES);
         this.cluster = LocalCluster.create(
-                SampleActor.LEAVES, new LocalCluster.Options("", javaOptions).at(() -> List.of(NODE)));
+                SampleActor.LEAVES,
+                new LocalCluster.Options("uitto.events.keep = log", javaOptions).at(() -> List.of(NODE)));
         this.run = new Run(cluster, System.err::println);
         this.entities = new EntityWorkload(run.client(), cluster);
     }

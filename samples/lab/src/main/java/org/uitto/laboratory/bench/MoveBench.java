@@ -28,7 +28,8 @@ final class MoveBench implements Benchmark {
     MoveBench(int count) {
         this.count = count;
         this.cluster = LocalCluster.create(
-                SampleActor.LEAVES, new LocalCluster.Options("uitto.entities.store = disk", List.of("-Xmx1g")));
+                SampleActor.LEAVES,
+                new LocalCluster.Options("uitto { entities.store = disk, events.keep = log }", List.of("-Xmx1g")));
         this.run = new Run(cluster, System.err::println);
         this.entities = new EntityWorkload(
                 run.startClient("uitto.proxy.give-up-after = " + TIMEOUT.toSeconds() + " s"), cluster);

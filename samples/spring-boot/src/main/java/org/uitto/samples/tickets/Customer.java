@@ -5,11 +5,9 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
-import org.uitto.replicated.KeepEvents;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /** A customer's bill for all shows. */
-@KeepEvents
 final class Customer extends ReplicatedBehavior<Customer.Command, Customer.Charged, Customer.Bill> {
     static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Customer");
 

@@ -10,11 +10,9 @@ import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
-import org.uitto.replicated.KeepEvents;
 import org.uitto.replicated.ReplicatedBehavior;
 
 /** A show, which never sells more seats than it has. */
-@KeepEvents
 final class Show extends ReplicatedBehavior<Show.Command, Show.Event, Show.State> {
     static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Show");
 

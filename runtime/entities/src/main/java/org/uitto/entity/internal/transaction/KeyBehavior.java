@@ -5,10 +5,12 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.KeepEvents;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.part.Transact;
 
 /** The entities whose idempotency keys are those of a log's transactions. They persist nothing, and reply with what the key is to store. */
+@KeepEvents(false)
 public final class KeyBehavior extends ReplicatedBehavior<Transact.Echo, String, String> {
     private KeyBehavior() {}
 

@@ -58,7 +58,7 @@ public final class ClusterSettings {
     private int initialVersion = ProtocolVersion.PRESENT;
     private boolean comparesStates;
     private double diskStoreChance;
-    private boolean keepsEvents;
+    private EventSettings.Scope eventScope = EventSettings.Scope.NONE;
     private Function<NodeId, RepairSettings> repair = _ -> RepairSettings.NO_MONITORING;
 
     /** @param snapshotAfterBytes the bytes applied between snapshots; {@code Long.MAX_VALUE} for only those that are requested */
@@ -129,7 +129,12 @@ public final class ClusterSettings {
 
     /** Sets whether {@code uitto.events.keep} is {@code all} instead of {@code log}. */
     public ClusterSettings keepsEvents(boolean value) {
-        keepsEvents = value;
+        return keepsEvents(value ? EventSettings.Scope.ALL : EventSettings.Scope.NONE);
+    }
+
+    /** Sets the groups that retain their events. */
+    public ClusterSettings keepsEvents(EventSettings.Scope scope) {
+        eventScope = scope;
         return this;
     }
 
@@ -175,7 +180,7 @@ public final class ClusterSettings {
                 Duration.ofSeconds(30),
                 LEADERS,
                 Duration.ofSeconds(comparesStates ? 2 : 0),
-                new EventSettings(keepsEvents ? EventSettings.Scope.ALL : EventSettings.Scope.NONE, Optional.empty()),
+                new EventSettings(eventScope, Optional.empty()),
                 repair.apply(id));
     }
 

@@ -16,6 +16,7 @@ import org.uitto.entity.EntityGroup;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.SimulatedEntityType;
 import org.uitto.internal.hosting.ReplicaInstrumentation;
+import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.role.internal.RaftSettings;
@@ -56,7 +57,7 @@ public class EntityTypesCluster extends SimulatedCluster {
         Config config = system.system().settings().config();
         settings()
                 .diskStoreChance(config.getString("uitto.entities.store").equals("disk") ? 1 : 0)
-                .keepsEvents(config.getString("uitto.events.keep").equals("all"));
+                .keepsEvents(UittoSettings.events(config).scope());
         if (!config.getString(INITIAL_VERSION).equals("auto")) {
             settings().initialVersion(config.getInt(INITIAL_VERSION));
         }

@@ -22,8 +22,8 @@ import org.uitto.role.internal.StateMachineNotification;
 
 /** The messages of the actor that runs a replicated behavior on one node. */
 public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, DeadLetterSuppression {
-    /** A message that the replica ignores once it has left the phase that expects it. */
-    sealed interface OfOnePhase extends ReplicaInput {}
+    /** A message for the leader. A replica that no longer leads ignores it. */
+    sealed interface ForLeader extends ReplicaInput {}
 
     /**
      * Asks the leader to open a session, in which the proxy's commands are deduplicated. The reply is
@@ -80,7 +80,7 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
      *
      * @param later the commands after that whose replies it has delivered too, by their distance from it; never changed
      */
-    record Acknowledgement(long session, long firstUnanswered, BitSet later) implements OfOnePhase {
+    record Acknowledgement(long session, long firstUnanswered, BitSet later) implements ForLeader {
         public boolean covers(long number) {
             return number < firstUnanswered
                     || (number - firstUnanswered < later.length() && later.get((int) (number - firstUnanswered)));
@@ -88,16 +88,16 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
     }
 
     /** Reports that the messages of the first {@code stepCount} side effects of {@code term} have reached {@code address}. Local only. */
-    record Flushed(long term, Address address, long stepCount) implements OfOnePhase {}
+    record Flushed(long term, Address address, long stepCount) implements ForLeader {}
 
     /** Repeats the requests for acknowledgements and flushes. The leader of {@code term} sends it to itself. */
-    record CheckDeliveries(long term) implements OfOnePhase {}
+    record CheckDeliveries(long term) implements ForLeader {}
 
     /** Proposes the entries that have waited for the earlier messages in the mailbox. The leader sends it to itself. */
-    record FlushProposals() implements OfOnePhase {}
+    record FlushProposals() implements ForLeader {}
 
     /** Frees the results that idle sessions hold. The leader of {@code term} sends it to itself. */
-    record FreeIdleSessions(long term) implements OfOnePhase {}
+    record FreeIdleSessions(long term) implements ForLeader {}
 
     /**
      * Asks the leader for a read index that covers every write acknowledged so far. The reply is
@@ -142,10 +142,10 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
     }
 
     /** Delivers the state at index 0 of a group that inherits it from another, before or after its own store has opened it. Local only. */
-    record StateInherited(Object state, boolean isOpened) implements OfOnePhase {}
+    record StateInherited(Object state, boolean isOpened) implements ReplicaInput {}
 
     /** Reminds a replica that it may still lack its inherited state. It sends this to itself. */
-    record CheckInheritedState() implements OfOnePhase {}
+    record CheckInheritedState() implements ReplicaInput {}
 
     /** The commands of a batch, as objects or serialized. */
     sealed interface CommandPayload {
@@ -232,7 +232,7 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
      * Retries the leadership transfer of a leader of {@code term} whose classes are outdated. The replica sends it to
      * itself.
      */
-    record RetryOutdatedTransfer(long term) implements OfOnePhase {}
+    record RetryOutdatedTransfer(long term) implements ReplicaInput {}
 
     /** Stops this replica and keeps its data. Local only. */
     record StopReplica() implements ReplicaInput {}
@@ -261,7 +261,7 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
     record SnapshotPrepared(@Nullable Throwable failure) implements ReplicaInput {}
 
     /** Triggers the next step of a {@link ClockCorrection}. The replica sends it to itself. */
-    record ContinueClockCorrection() implements OfOnePhase {}
+    record ContinueClockCorrection() implements ForLeader {}
 
     /** Makes the replica act on the memory limit of its node. Local only. */
     record CheckMemory() implements ReplicaInput {}
@@ -280,7 +280,7 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
     record RunTask(Runnable task) implements ReplicaInput {}
 
     /** A timer of the behavior has fired. The replica sends it to itself. */
-    record TimerFired(Object key) implements OfOnePhase {}
+    record TimerFired(Object key) implements ForLeader {}
 
     /**
      * Requests committed events. The reply is a page of events as soon as there are any; a page that starts later if

@@ -128,39 +128,40 @@ public final class Proxy extends AbstractBehavior<Object> {
     @Override
     public Receive<Object> createReceive() {
         return newReceiveBuilder()
-                .onMessage(
-                        Object.class,
-                        Proxy::isCommand,
-                        this::onCommand) // First, because commands are the most frequent messages.
-                .onMessage(CommandResults.class, this::onResults)
-                .onMessageEquals(Flush.INSTANCE, this::onFlush)
-                .onMessage(LeaderInfo.class, this::onLeaderInfo)
-                .onMessage(SessionOpened.class, this::onSessionOpened)
-                .onMessage(ProxyInput.Aliased.class, this::onAliased)
-                .onMessage(ReadOnlyRequest.class, read -> onRead(read, ReplyHandler.of(read.command(), undelivered)))
-                .onMessage(StreamedCommands.class, this::onStreamedCommands)
-                .onMessage(ReadResults.class, this::onReadResults)
-                .onMessage(ReadIndexReply.class, this::onReadIndex)
-                .onMessage(GetToken.class, this::onGetToken)
-                .onMessage(GetLocalToken.class, this::onGetLocalToken)
-                .onMessage(SessionUnknown.class, this::onSessionUnknown)
-                .onMessage(TracedCommand.class, this::onTracedCommand)
-                .onMessage(MovedCommands.Request.class, this::onRouterRequest)
-                .onMessage(RequestAcknowledgement.class, this::onRequestAcknowledgement)
-                .onMessage(ShutdownDrain.Request.class, this::onDrain)
+                .onAnyMessage(this::onMessage)
                 .onSignal(PostStop.class, _ -> failAll())
-                .onMessageEquals(Tick.INSTANCE, this::onTick)
-                .onMessageEquals(RefreshMembers.INSTANCE, this::onRefreshMembers)
-                .onMessageEquals(GracePeriodOver.INSTANCE, this::onGracePeriodOver)
                 .build();
     }
 
-    private static boolean isCommand(Object message) {
-        return !(message instanceof ProxyInput)
-                && !(message instanceof ReadOnlyRequest)
-                && !(message instanceof TracedCommand)
-                && !(message instanceof MovedCommands.Request)
-                && !(message instanceof ShutdownDrain.Request);
+    private Behavior<Object> onMessage(Object message) {
+        return switch (message) {
+            case ProxyInput input -> onInput(input);
+            case ReadOnlyRequest read -> onRead(read, ReplyHandler.of(read.command(), undelivered));
+            case TracedCommand traced -> onTracedCommand(traced);
+            case MovedCommands.Request request -> onRouterRequest(request);
+            case ShutdownDrain.Request request -> onDrain(request);
+            default -> onCommand(message, callerOf(message));
+        };
+    }
+
+    private Behavior<Object> onInput(ProxyInput input) {
+        return switch (input) {
+            case CommandResults results -> onResults(results);
+            case Flush _ -> onFlush();
+            case StreamedCommands run -> onStreamedCommands(run);
+            case ReadResults results -> onReadResults(results);
+            case ReadIndexReply reply -> onReadIndex(reply);
+            case RequestAcknowledgement request -> onRequestAcknowledgement(request);
+            case GetToken request -> onGetToken(request);
+            case GetLocalToken request -> onGetLocalToken(request);
+            case LeaderInfo info -> onLeaderInfo(info);
+            case SessionOpened opened -> onSessionOpened(opened);
+            case SessionUnknown unknown -> onSessionUnknown(unknown);
+            case ProxyInput.Aliased aliased -> onAliased(aliased);
+            case Tick _ -> onTick();
+            case RefreshMembers _ -> onRefreshMembers();
+            case GracePeriodOver _ -> onGracePeriodOver();
+        };
     }
 
     private Behavior<Object> onRequestAcknowledgement(RequestAcknowledgement request) {
@@ -227,10 +228,6 @@ public final class Proxy extends AbstractBehavior<Object> {
         }
         moved.handle(request);
         return this;
-    }
-
-    private Behavior<Object> onCommand(Object command) {
-        return onCommand(command, callerOf(command));
     }
 
     private ReplyHandler callerOf(Object command) {

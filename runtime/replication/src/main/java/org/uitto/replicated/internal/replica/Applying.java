@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Objects;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.log.EntryBatch;
@@ -29,8 +28,8 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
     }
 
     @Override
-    ReceiveBuilder<ReplicaInput> ownCases(ReceiveBuilder<ReplicaInput> cases) {
-        return cases.onMessage(ReplicaInput.CheckInheritedState.class, handling(_ -> onSnapshotCheck()));
+    void onCheckInheritedState() {
+        onSnapshotCheck();
     }
 
     /** Applies one batch of committed entries. */

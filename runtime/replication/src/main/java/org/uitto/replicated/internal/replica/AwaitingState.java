@@ -11,7 +11,6 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.internal.machine.InheritedState;
@@ -102,12 +101,15 @@ final class AwaitingState<Command, Event, State> extends Replica<Command, Event,
     }
 
     @Override
-    ReceiveBuilder<ReplicaInput> ownCases(ReceiveBuilder<ReplicaInput> cases) {
-        return cases.onMessage(
-                        ReplicaInput.StateInherited.class,
-                        _ -> wantsState() && !replica.repair.isLost(),
-                        this::onInherited)
-                .onMessage(ReplicaInput.CheckInheritedState.class, _ -> wantsState(), handling(_ -> onCheck()));
+    Behavior<ReplicaInput> onStateInherited(ReplicaInput.StateInherited inherited) {
+        return wantsState() && !replica.repair.isLost() ? onInherited(inherited) : super.onStateInherited(inherited);
+    }
+
+    @Override
+    void onCheckInheritedState() {
+        if (wantsState()) {
+            onCheck();
+        }
     }
 
     private boolean wantsState() {

@@ -2,7 +2,6 @@ package org.uitto.replicated.internal.replica;
 
 import java.util.Optional;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.log.EntryBatch;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
@@ -16,11 +15,6 @@ import org.uitto.role.internal.StateMachineNotification.LeadershipGained;
 final class Following<Command, Event, State> extends Applying<Command, Event, State> {
     Following(ReplicaContext<Command, Event, State> replica) {
         super(replica);
-    }
-
-    @Override
-    ReceiveBuilder<ReplicaInput> ownCases(ReceiveBuilder<ReplicaInput> cases) {
-        return super.ownCases(cases).onMessage(RetryOutdatedTransfer.class, handling(this::onRetryOutdatedTransfer));
     }
 
     /** Only the recovered log shows whether the replica is stateless. That is before the first notice. */
@@ -62,7 +56,8 @@ final class Following<Command, Event, State> extends Applying<Command, Event, St
         return Leading.enter(replica, gained, speculative);
     }
 
-    private void onRetryOutdatedTransfer(RetryOutdatedTransfer reminder) {
+    @Override
+    void onRetryOutdatedTransfer(RetryOutdatedTransfer reminder) {
         if (reminder.term() == replica.leader.term() && replica.leader.node().isEmpty()) {
             replica.release.onElectedWhileBehind(replica.leader.term());
         }

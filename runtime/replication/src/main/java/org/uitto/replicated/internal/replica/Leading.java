@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.EntryKind;
@@ -156,26 +155,27 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
     }
 
     @Override
-    ReceiveBuilder<ReplicaInput> ownCases(ReceiveBuilder<ReplicaInput> cases) {
-        return super.ownCases(cases.onMessage(CommandBatch.class, handling(this::onCommands)))
-                .onMessage(ReplicaInput.FlushProposals.class, handling(_ -> onFlushProposals()))
-                .onMessage(GetReadIndex.class, handling(this::onReadIndexRequest))
-                .onMessage(OpenSession.class, _ -> !isTransferring, handling(this::onOpenSession))
-                .onMessage(ReplicaInput.Acknowledgement.class, this::onAcknowledgement)
-                .onMessage(ReplicaInput.Flushed.class, flushed -> {
-                    leadership.deliveries().onFlushed(flushed);
-                    return runReadyEffects();
-                })
-                .onMessage(ReplicaInput.CheckDeliveries.class, check -> {
-                    leadership.deliveries().onCheck(check);
-                    return runReadyEffects();
-                })
-                .onMessage(ReplicaInput.FreeIdleSessions.class, handling(leadership::freeIdleSessions))
-                .onMessage(TimerFired.class, handling(this::onTimerFired))
-                .onMessage(ReplicaInput.ContinueClockCorrection.class, handling(_ -> {
-                    clockCorrection.step(holdsTimers());
-                    resumeCommands();
-                }));
+    Behavior<ReplicaInput> onLeaderInput(ReplicaInput.ForLeader input) {
+        Behavior<ReplicaInput> next = this;
+        switch (input) {
+            case ReplicaInput.FlushProposals _ -> onFlushProposals();
+            case ReplicaInput.Acknowledgement acknowledgement -> next = onAcknowledgement(acknowledgement);
+            case ReplicaInput.Flushed flushed -> {
+                leadership.deliveries().onFlushed(flushed);
+                next = runReadyEffects();
+            }
+            case ReplicaInput.CheckDeliveries check -> {
+                leadership.deliveries().onCheck(check);
+                next = runReadyEffects();
+            }
+            case ReplicaInput.FreeIdleSessions request -> leadership.freeIdleSessions(request);
+            case TimerFired timer -> onTimerFired(timer);
+            case ReplicaInput.ContinueClockCorrection _ -> {
+                clockCorrection.step(holdsTimers());
+                resumeCommands();
+            }
+        }
+        return next;
     }
 
     /** Returns whether commands must wait: for a transfer, for the entries of earlier leaders, or for a verdict on the state. */
@@ -188,7 +188,8 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
         return holdsCommands() || replica.repair.dispute().isPresent();
     }
 
-    private void onCommands(CommandBatch batch) {
+    @Override
+    void onCommands(CommandBatch batch) {
         if (batch.header().term() != term) {
             replica.leader.refuse(batch);
         } else if (holdsCommands()) {
@@ -241,9 +242,14 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
         }
     }
 
-    private void onOpenSession(OpenSession request) {
-        leadership.openSession(request.proxy());
-        flush();
+    @Override
+    void onOpenSession(OpenSession request) {
+        if (isTransferring) {
+            super.onOpenSession(request);
+        } else {
+            leadership.openSession(request.proxy());
+            flush();
+        }
     }
 
     private void onTimerFired(TimerFired timer) {
@@ -337,7 +343,8 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
         }
     }
 
-    private void onReadIndexRequest(GetReadIndex request) {
+    @Override
+    void onReadIndexRequest(GetReadIndex request) {
         leadership.confirmations().awaitQuorum(request);
         flush();
     }

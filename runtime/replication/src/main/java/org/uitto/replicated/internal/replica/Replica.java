@@ -5,7 +5,6 @@ import java.nio.file.FileSystemException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.Behavior;
@@ -14,7 +13,6 @@ import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.apache.pekko.actor.typed.javadsl.ReceiveBuilder;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.platform.Platform;
@@ -108,7 +106,7 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
 
     @Override
     public final Receive<ReplicaInput> createReceive() {
-        Receive<ReplicaInput> cases = allCases();
+
         DeadlockDetector deadlocks = new DeadlockDetector(
                 getContext().getSystem().classicSystem(),
                 replica.setup.consistencyCheck().group().value(),
@@ -118,11 +116,11 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
                 .nanosOf(replica.setup.consistencyCheck().group().value());
         return new Receive<>() {
             @Override
-            public Behavior<ReplicaInput> receiveMessage(ReplicaInput message) throws Exception {
+            public Behavior<ReplicaInput> receiveMessage(ReplicaInput message) {
                 long startNanos = platform.nanoTime();
                 deadlocks.enter();
                 try {
-                    return cases.receiveMessage(message);
+                    return onInput(message);
                 } finally {
                     deadlocks.exit();
                     busyNanos.add(platform.nanoTime() - startNanos);
@@ -130,66 +128,87 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
             }
 
             @Override
-            public Behavior<ReplicaInput> receiveSignal(Signal signal) throws Exception {
-                return cases.receiveSignal(signal);
+            public Behavior<ReplicaInput> receiveSignal(Signal signal) {
+                if (!(signal instanceof PostStop)) {
+                    return Behaviors.unhandled();
+                }
+                onPostStop();
+                return Replica.this;
             }
         };
     }
 
-    private Receive<ReplicaInput> allCases() {
-        ReceiveBuilder<ReplicaInput> frequent = newReceiveBuilder()
-                .onMessage(FromRaft.class, message -> {
-                    replica.release.beforeNotice();
-                    replica.notices.add(message.notice());
-                    return handleNotices(this);
-                })
-                .onMessage(MemoryReport.class, handling(replica.memory::onReport));
-        return ownCases(frequent)
-                .onMessage(ReadBatch.class, handling(this::onReads))
-                .onMessage(CommandBatch.class, handling(replica.leader::refuse))
-                .onMessage(OpenSession.class, handling(request -> replica.leader.sendLeaderInfo(request.proxy())))
-                .onMessage(GetReadIndex.class, handling(request -> replica.leader.sendLeaderInfo(request.proxy())))
-                .onMessage(ReplicaInput.GetReadIndexAsFollower.class, handling(this::onReadIndexAsFollower))
-                .onMessage(GetLeader.class, handling(replica.leader::onLeaderQuery))
-                .onMessage(GetEvents.class, handling(replica.events::request))
-                .onMessage(ReplicaInput.GetEntityEvents.class, handling(replica.events::request))
-                .onMessage(ReplicaInput.GetPartEvents.class, handling(replica.events::request))
-                .onMessage(ReplicaInput.GetErasure.class, handling(replica.events::request))
-                .onMessage(GetReplicaStatus.class, handling(replica.statuses::handle))
-                .onMessage(GetStateError.class, handling(replica.statuses::replyWithStateError))
-                .onMessage(StateDigested.class, handling(StateDigested::tell))
-                .onMessage(FromRaftStatus.class, handling(reply -> onRaftStatus(reply.status())))
-                .onMessage(TakeSnapshot.class, handling(request -> replica.snapshots.request(request.replyTo())))
-                .onMessage(SnapshotPrepared.class, handling(replica.snapshots::onPrepared))
-                .onMessage(RequestTransfer.class, handling(replica.requests::transferLeadership))
-                .onMessage(
-                        FromTransfer.class,
-                        handling(reply -> replica.requests.onTransferReply(reply, replica.leader.other())))
-                .onMessage(ChangeMembers.class, handling(replica.requests::changeMembers))
-                .onMessage(Comparison.class, handling(this::onComparison))
-                .onMessage(ChunkingEnabled.class, handling(_ -> onChunkingEnabled()))
-                .onMessage(ReplicaInput.CheckMemory.class, handling(_ -> onCheckMemory()))
-                .onMessage(ReplicaInput.RunTask.class, this::onTask)
-                .onMessage(
-                        ReplicaInput.StateInherited.class,
-                        handling(late -> replica.applied.diskStore().ifPresent(store -> store.discard(late.state()))))
-                .onMessage(ReplicaInput.OfOnePhase.class, _ -> this) // Its phase has ended.
-                .onMessage(StopReplica.class, _ -> stop())
-                .onSignal(PostStop.class, handling(_ -> onPostStop()))
-                .build();
+    private Behavior<ReplicaInput> onInput(ReplicaInput input) {
+        Behavior<ReplicaInput> next = this;
+        switch (input) {
+            case FromRaft message -> next = onRaft(message.notice());
+            case CommandBatch batch -> onCommands(batch);
+            case ReadBatch batch -> onReads(batch);
+            case ReplicaInput.ForLeader message -> next = onLeaderInput(message);
+            case ReplicaInput.RunTask task -> next = onTask(task);
+            case GetReadIndex request -> onReadIndexRequest(request);
+            case ReplicaInput.GetReadIndexAsFollower request -> onReadIndexAsFollower(request);
+            case OpenSession request -> onOpenSession(request);
+            case GetLeader request -> replica.leader.onLeaderQuery(request);
+            case GetEvents request -> replica.events.request(request);
+            case ReplicaInput.GetEntityEvents request -> replica.events.request(request);
+            case ReplicaInput.GetPartEvents request -> replica.events.request(request);
+            case ReplicaInput.GetErasure request -> replica.events.request(request);
+            case GetReplicaStatus request -> replica.statuses.handle(request);
+            case GetStateError request -> replica.statuses.replyWithStateError(request);
+            case StateDigested digested -> digested.tell();
+            case FromRaftStatus reply -> onRaftStatus(reply.status());
+            case TakeSnapshot request -> replica.snapshots.request(request.replyTo());
+            case SnapshotPrepared prepared -> replica.snapshots.onPrepared(prepared);
+            case RequestTransfer request -> replica.requests.transferLeadership(request);
+            case FromTransfer reply -> replica.requests.onTransferReply(reply, replica.leader.other());
+            case ReplicaInput.RetryOutdatedTransfer retry -> onRetryOutdatedTransfer(retry);
+            case ChangeMembers request -> replica.requests.changeMembers(request);
+            case Comparison message -> onComparison(message);
+            case ChunkingEnabled _ -> onChunkingEnabled();
+            case MemoryReport report -> replica.memory.onReport(report);
+            case ReplicaInput.CheckMemory _ -> onCheckMemory();
+            case ReplicaInput.StateInherited inherited -> next = onStateInherited(inherited);
+            case ReplicaInput.CheckInheritedState _ -> onCheckInheritedState();
+            case StopReplica _ -> next = stop();
+        }
+        return next;
     }
 
-    /** Adds the cases of this phase, which take precedence. */
-    ReceiveBuilder<ReplicaInput> ownCases(ReceiveBuilder<ReplicaInput> cases) {
-        return cases;
+    private Behavior<ReplicaInput> onRaft(StateMachineNotification notice) {
+        replica.release.beforeNotice();
+        replica.notices.add(notice);
+        return handleNotices(this);
     }
 
-    /** Adapts a handler that stays in this phase. */
-    final <M> org.apache.pekko.japi.function.Function<M, Behavior<ReplicaInput>> handling(Consumer<M> handler) {
-        return message -> {
-            handler.accept(message);
-            return this;
-        };
+    void onCommands(CommandBatch batch) {
+        replica.leader.refuse(batch);
+    }
+
+    void onOpenSession(OpenSession request) {
+        replica.leader.sendLeaderInfo(request.proxy());
+    }
+
+    void onReadIndexRequest(GetReadIndex request) {
+        replica.leader.sendLeaderInfo(request.proxy());
+    }
+
+    Behavior<ReplicaInput> onLeaderInput(ReplicaInput.ForLeader input) {
+        return this; // The leadership has ended.
+    }
+
+    void onRetryOutdatedTransfer(ReplicaInput.RetryOutdatedTransfer retry) {
+        // Only the phase that has scheduled it retries.
+    }
+
+    /** Discards a state that this phase does not need. */
+    Behavior<ReplicaInput> onStateInherited(ReplicaInput.StateInherited inherited) {
+        replica.applied.diskStore().ifPresent(store -> store.discard(inherited.state()));
+        return this;
+    }
+
+    void onCheckInheritedState() {
+        // A halted replica needs no state.
     }
 
     /** Passes the notices that are ready to {@code first} and the phases that follow it. */

@@ -143,41 +143,49 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
     public Decision<Object, SharedState> handle(SharedState state, Object command) {
         handled.clear();
         Object plain = command instanceof Traced traced ? traced.command() : command;
-        if (plain instanceof InPart inPart) {
-            return handle(
-                    state,
-                    inPart,
-                    command instanceof Traced traced ? new Traced(inPart.value(), traced.trace()) : inPart.value());
-        } else if (plain instanceof Transact request) {
-            catalog.requireVersion();
-            return transactions.handle(
-                    state, request, command instanceof Traced traced ? traced.trace() : Handling.NONE);
-        } else if (plain instanceof ProcedureHandler.ExpandedCall call) {
-            return procedures.handle(state, call, command instanceof Traced traced ? traced.trace() : Handling.NONE);
-        } else if (plain instanceof TransactionKeys.AddPart) {
-            return catalog.addParts(
-                    state,
-                    new LogCommand.AddParts(
-                            List.of(Transact.KEYS_PART), context.system().ignoreRef()));
-        } else if (plain instanceof AwaitPart await) {
-            Objects.requireNonNull(signals.leadership()).hold(await);
-            return Decision.none(state);
-        } else if (plain instanceof MessageCommand.Pause pause) {
-            Objects.requireNonNull(signals.leadership()).pause(pause.id());
-            return toAllRelays(state, pause, pause.replyTo(), true);
-        } else if (plain instanceof MessageCommand.Resume resume) {
-            return toAllRelays(
-                    state,
-                    resume,
-                    resume.replyTo(),
-                    Objects.requireNonNull(signals.leadership()).resume(resume.id()));
-        }
-        if (plain instanceof LogCommand.RetirePart retire) {
-            return catalog.retirePart(state, retire);
-        } else if (plain instanceof LogCommand.RepeatPurge) {
-            return Decision.<Object, SharedState>none(state).withEvents(List.of(plain), state);
-        }
-        return plain instanceof LogCommand.AddParts add ? catalog.addParts(state, add) : read(state, plain);
+        Handling trace = command instanceof Traced traced ? traced.trace() : Handling.NONE;
+        return switch (plain) {
+            case InPart inPart ->
+                handle(state, inPart, command instanceof Traced ? new Traced(inPart.value(), trace) : inPart.value());
+            case Transact request -> {
+                catalog.requireVersion();
+                yield transactions.handle(state, request, trace);
+            }
+            case ProcedureHandler.ExpandedCall call -> procedures.handle(state, call, trace);
+            case ProcedureCall call -> procedures.read(state, call);
+            case LogCommand own -> handle(state, own);
+            case TransactionKeys.AddPart _ ->
+                catalog.addParts(
+                        state,
+                        new LogCommand.AddParts(
+                                List.of(Transact.KEYS_PART), context.system().ignoreRef()));
+            case AwaitPart await -> {
+                leadership().hold(await);
+                yield Decision.none(state);
+            }
+            case MessageCommand.Pause pause -> {
+                leadership().pause(pause.id());
+                yield toAllRelays(state, pause, pause.replyTo(), true);
+            }
+            case MessageCommand.Resume resume ->
+                toAllRelays(state, resume, resume.replyTo(), leadership().resume(resume.id()));
+            case MessageCommand.GetStatus query -> statusOf(state, query);
+            default -> throw notForPart(plain);
+        };
+    }
+
+    private Decision<Object, SharedState> handle(SharedState state, LogCommand command) {
+        return switch (command) {
+            case LogCommand.AddParts add -> catalog.addParts(state, add);
+            case LogCommand.GetParts query -> read(state, query);
+            case LogCommand.RetirePart retire -> catalog.retirePart(state, retire);
+            case LogCommand.RepeatPurge purge ->
+                Decision.<Object, SharedState>none(state).withEvents(List.of(purge), state);
+        };
+    }
+
+    private SharedLeadership leadership() {
+        return Objects.requireNonNull(signals.leadership());
     }
 
     private Decision<Object, SharedState> handle(SharedState state, InPart inPart, Object command) {
@@ -228,28 +236,39 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
 
     @Override
     public Decision<Object, SharedState> read(SharedState state, Object command) {
-        if (command instanceof ProcedureCall call) {
-            return procedures.read(state, call);
-        } else if (command instanceof LogCommand.GetParts query) {
-            return CatalogHandler.decide(state, List.of(), query.replyTo());
-        } else if (command instanceof MessageCommand.GetStatus query
-                && state.catalog.names().isEmpty()) {
-            // Without parts, an operator's tool cannot tell a log from an actor.
-            return Decision.of(state, List.of(new Step.Reply(query.replyTo().unsafeUpcast(), MessageStatus.NONE)));
-        } else if (command instanceof InPart inPart) {
-            PartRunner runner = runnerFor(state, inPart);
-            Object value = inPart.value() instanceof MultiPartRead multiPart
-                    ? multiPart.withParts((part, other) -> replyTo(state, new InPart(part, other)))
-                    : inPart.value();
-            Decision<Object, Object> own = runner.machine.read(runner.stateIn(state), value);
-            return own.withEvents(own.events(), state);
+        return switch (command) {
+            case InPart inPart -> readPart(state, inPart);
+            case ProcedureCall call -> procedures.read(state, call);
+            case LogCommand.GetParts query -> CatalogHandler.decide(state, List.of(), query.replyTo());
+            case MessageCommand.GetStatus query -> statusOf(state, query);
+            default -> throw notForPart(command);
+        };
+    }
+
+    private Decision<Object, SharedState> readPart(SharedState state, InPart read) {
+        PartRunner runner = runnerFor(state, read);
+        Object value = read.value() instanceof MultiPartRead multiPart
+                ? multiPart.withParts((part, other) -> replyTo(state, new InPart(part, other)))
+                : read.value();
+        Decision<Object, Object> own = runner.machine.read(runner.stateIn(state), value);
+        return own.withEvents(own.events(), state);
+    }
+
+    /** Without parts, an operator's tool cannot tell a log from an actor, so the log replies like one. */
+    private static Decision<Object, SharedState> statusOf(SharedState state, MessageCommand.GetStatus query) {
+        if (!state.catalog.names().isEmpty()) {
+            throw notForPart(query);
         }
-        throw new RejectionException(Rejection.of("A shared log takes only commands for its entity types, and not "
+        return Decision.of(state, List.of(new Step.Reply(query.replyTo().unsafeUpcast(), MessageStatus.NONE)));
+    }
+
+    private static RejectionException notForPart(Object command) {
+        return new RejectionException(Rejection.of("A shared log takes only commands for its entity types, and not "
                 + command.getClass().getName() + ". Send it to a type's group."));
     }
 
     private Object replyTo(SharedState state, InPart read) {
-        return ((Step.Reply) read(state, read).steps().getFirst()).message();
+        return ((Step.Reply) readPart(state, read).steps().getFirst()).message();
     }
 
     /** Returns the runner that can handle {@code command}, or rejects it. */
@@ -280,7 +299,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         PartRunner runner = runners.running(inPart.part());
         if (runner == null || state.stateOf(runner.row) == null) {
             boolean mayWait = state.catalog.find(inPart.part()) != null
-                    && Objects.requireNonNull(signals.leadership()).mayWait(runners.isStarting(inPart.part()));
+                    && leadership().mayWait(runners.isStarting(inPart.part()));
             return mayWait
                     ? new AwaitPart(Objects.requireNonNull(
                             log.addressing.addressOf(command).entityId()))
@@ -300,8 +319,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
                     ? new TransactionKeys.AddPart(request.keyMailbox())
                     : null;
         }
-        return runners.isStarting(Transact.KEYS_PART)
-                        && Objects.requireNonNull(signals.leadership()).mayWait(true)
+        return runners.isStarting(Transact.KEYS_PART) && leadership().mayWait(true)
                 ? new AwaitPart(request.keyMailbox())
                 : null;
     }
@@ -363,26 +381,30 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
 
     @Override
     public void onNotice(SharedState state, ReplicaNotice notice) {
-        if (notice instanceof ReplicaNotice.Proposed) {
-            for (Handled each : handled) {
-                each.runner().machine.onNotice(each.decision().state(), new ReplicaNotice.Proposed(each.decision()));
+        switch (notice) {
+            case ReplicaNotice.Proposed _ -> {
+                for (Handled each : handled) {
+                    each.runner()
+                            .machine
+                            .onNotice(each.decision().state(), new ReplicaNotice.Proposed(each.decision()));
+                }
+                handled.clear();
             }
-            handled.clear();
-        } else if (notice instanceof ReplicaNotice.Rejected rejected) {
-            PartRunner runner = rejected.command() instanceof InPart inPart ? runners.running(inPart.part()) : null;
-            if (runner != null) {
-                runner.machine.onNotice(
-                        runner.stateIn(state),
-                        new ReplicaNotice.Rejected(
-                                InPart.unwrap(rejected.command()), rejected.reason(), rejected.isTemporary()));
+            case ReplicaNotice.Rejected rejected -> {
+                PartRunner runner = rejected.command() instanceof InPart inPart ? runners.running(inPart.part()) : null;
+                if (runner != null) {
+                    runner.machine.onNotice(
+                            runner.stateIn(state),
+                            new ReplicaNotice.Rejected(
+                                    InPart.unwrap(rejected.command()), rejected.reason(), rejected.isTemporary()));
+                }
             }
-        } else if (notice instanceof ReplicaNotice.Stopped) {
-            runners.stop();
-        } else {
-            if (notice instanceof ReplicaNotice.Elected) {
+            case ReplicaNotice.Stopped _ -> runners.stop();
+            case ReplicaNotice.Elected _ -> {
                 transactions.onElected();
+                signals.onNotice(state, notice);
             }
-            signals.onNotice(state, notice);
+            default -> signals.onNotice(state, notice);
         }
     }
 

@@ -4,7 +4,6 @@ import java.io.NotSerializableException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.apache.pekko.pattern.StatusReply;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
@@ -13,7 +12,6 @@ import org.uitto.replicated.internal.part.ProcedureCall;
 import org.uitto.replicated.internal.part.ProcedureCall.Expansion;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.part.TransactionOutcome;
-import org.uitto.replicated.internal.part.TransactionOutcome.Kind;
 
 /** One run of a procedure on a replica: an ordinary {@link Attempt}, whose reads are served from one state. */
 final class CallExpansion {
@@ -49,7 +47,7 @@ final class CallExpansion {
         try {
             procedure = client.procedures.read(call.procedure());
         } catch (NotSerializableException e) {
-            return withoutResult(Kind.FALLBACK, String.valueOf(e.getMessage()));
+            return Expansion.of(new TransactionOutcome.Fallback(String.valueOf(e.getMessage())));
         }
         Expansion expansion;
         try {
@@ -59,32 +57,30 @@ final class CallExpansion {
             if (missingType == null && reads.fallbackReason == null && !reads.needsHeldState) {
                 throw e;
             }
-            expansion = Expansion.of(TransactionOutcome.done(List.of())); // Replaced below.
+            expansion = Expansion.of(new TransactionOutcome.Done(List.of())); // Replaced below.
         } catch (Throwable thrown) {
             expansion = Expansion.of(thrown(ApplicationExceptionPolicy.contain(thrown)));
         }
         // The procedure may have caught the interruption.
         if (missingType != null) {
-            return withoutResult(Kind.NEEDS_TYPE, missingType);
+            return Expansion.of(new TransactionOutcome.NeedsType(missingType));
         } else if (reads.needsHeldState) {
             return Expansion.of(HeldCall.start(client, call, source));
         }
-        return reads.fallbackReason == null ? expansion : withoutResult(Kind.FALLBACK, reads.fallbackReason);
+        return reads.fallbackReason == null
+                ? expansion
+                : Expansion.of(new TransactionOutcome.Fallback(reads.fallbackReason));
     }
 
     static TransactionOutcome thrown(Throwable failure) {
-        return TransactionOutcome.of(Kind.THROWN, RemoteStackTrace.of(failure), List.of(StatusReply.error(failure)));
-    }
-
-    private static Expansion withoutResult(Kind kind, String text) {
-        return Expansion.of(TransactionOutcome.of(kind, text, List.of()));
+        return new TransactionOutcome.Thrown(failure, RemoteStackTrace.of(failure));
     }
 
     private Expansion commit(@Nullable Object result) {
         int resultStep = writes.stepOf(result);
         byte[] encoded = client.sendable(TransactionKey.encode(result, client.resultsOnReplicas));
         if (writes.steps.isEmpty() && call.key().isEmpty()) {
-            return Expansion.of(TransactionOutcome.result(encoded, List.of()));
+            return Expansion.of(new TransactionOutcome.Done(List.of(), encoded));
         }
         List<InPart> steps = new ArrayList<>(writes.steps.size());
         for (TransactionStep step : writes.steps) {
@@ -98,17 +94,12 @@ final class CallExpansion {
 
     /** The caller gets only the result, because it knows none of the steps. */
     private TransactionOutcome replyTo(TransactionOutcome outcome, int resultStep, byte[] encoded) {
-        if (outcome.kind() == Kind.REFUSED) {
-            int step = outcome.header().step();
-            String reason = writes.describeRefusal(step, outcome.values().getFirst());
-            return new TransactionOutcome.Header(Kind.REFUSED, step, reason, new byte[0]).with(outcome.values());
-        } else if (outcome.kind() != Kind.DONE) {
-            return outcome;
+        if (outcome instanceof TransactionOutcome.Refused(int write, Object reply, var _)) {
+            return new TransactionOutcome.Refused(write, reply, writes.describeRefusal(write, reply));
+        } else if (outcome instanceof TransactionOutcome.Done(List<Object> replies, var _)) {
+            return new TransactionOutcome.Done(
+                    resultStep == Transact.NO_STEP ? List.of() : List.of(replies.get(resultStep)), encoded);
         }
-        return TransactionOutcome.result(
-                encoded,
-                resultStep == Transact.NO_STEP
-                        ? List.of()
-                        : List.of(outcome.values().get(resultStep)));
+        return outcome;
     }
 }

@@ -24,7 +24,6 @@ import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.part.ProcedureCall;
 import org.uitto.replicated.internal.part.TransactionOutcome;
-import org.uitto.replicated.internal.part.TransactionOutcome.Kind;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
 
@@ -46,10 +45,8 @@ final class HeldCall {
                 held.put(part, (HeldEntities)
                         source.read(new InPart(part, new ScanMessage.Hold<>(EntityTypeKey.SLICES))));
             }
-            return TransactionOutcome.of(
-                    Kind.RUNNING,
-                    "",
-                    List.of(Scanner.ofResult(List.copyOf(held.values()), () -> run(client, call, held))));
+            return new TransactionOutcome.Running(
+                    Scanner.ofResult(List.copyOf(held.values()), () -> run(client, call, held)));
         } catch (RuntimeException | ProcedureCall.Interruption e) {
             held.values().forEach(HeldEntities::close);
             throw e;
@@ -78,10 +75,10 @@ final class HeldCall {
         try {
             Procedure<?> procedure = client.procedures.read(call.procedure());
             Attempt attempt = new Attempt(client, writes, reads, Set.of(StateReads.VERSION));
-            outcome = TransactionOutcome.result(
-                    TransactionKey.encode(writes.collect(() -> procedure.run(attempt)), results), List.of());
+            outcome = new TransactionOutcome.Done(
+                    List.of(), TransactionKey.encode(writes.collect(() -> procedure.run(attempt)), results));
         } catch (ProcedureCall.Interruption _) {
-            outcome = TransactionOutcome.done(List.of()); // Replaced below.
+            outcome = new TransactionOutcome.Done(List.of()); // Replaced below.
         } catch (Throwable thrown) {
             outcome = CallExpansion.thrown(ApplicationExceptionPolicy.contain(thrown));
         }
@@ -89,9 +86,7 @@ final class HeldCall {
         if (reads.rejection != null) {
             throw reads.rejection;
         }
-        return reads.missingType == null
-                ? outcome
-                : TransactionOutcome.of(Kind.NEEDS_TYPE, reads.missingType, List.of());
+        return reads.missingType == null ? outcome : new TransactionOutcome.NeedsType(reads.missingType);
     }
 
     /**
@@ -100,11 +95,11 @@ final class HeldCall {
      */
     static CompletionStage<TransactionOutcome> outcomeOf(
             TransactionClient client,
-            TransactionOutcome running,
+            TransactionOutcome.Running running,
             String name,
             Duration timeout,
             CompletionStage<?> result) {
-        ScanMessage.Opened opened = (ScanMessage.Opened) running.values().getFirst();
+        ScanMessage.Opened opened = (ScanMessage.Opened) running.scan();
         SharedKillSwitch cancellation = KillSwitches.shared(name);
         var unused = result.whenComplete((_, _) -> cancellation.shutdown());
         return CompletionStageConverter.direct(new ChunkReader(client.node, opened, name, ChunkReader.SHORT_SILENCE)

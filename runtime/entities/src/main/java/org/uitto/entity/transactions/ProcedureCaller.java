@@ -10,7 +10,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.apache.pekko.pattern.StatusReply;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -96,7 +95,7 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
                 .whenCompleteAsync(
                         (stored, failure) -> {
                             if (failure == null) {
-                                stored.ifPresentOrElse(this::complete, this::send);
+                                stored.ifPresentOrElse(found -> complete(found.result(), found.values()), this::send);
                             } else {
                                 result.completeExceptionally(TransactionClient.ofRead(failure));
                             }
@@ -184,22 +183,43 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
     }
 
     private void onOutcome(TransactionOutcome outcome) {
-        String text = outcome.header().entityId();
-        if (outcome.kind() == TransactionOutcome.Kind.NEEDS_TYPE) {
-            List<EntityTypeKey<?>> more = new ArrayList<>(types);
-            more.add(new EntityTypeKey<>(text));
-            types = List.copyOf(more);
-            send();
-        } else if (outcome.kind() == TransactionOutcome.Kind.RUNNING) {
-            await(
-                    HeldCall.outcomeOf(client, outcome, procedure.getClass().getName(), deadline.remaining(), result),
-                    this::onHeldFailure);
-        } else if (outcome.kind() == TransactionOutcome.Kind.FALLBACK) {
-            runHere("the replica's release cannot run it: " + text);
-        } else {
-            client.typesOfCalls.merge(kind(), types, (known, own) -> own.size() > known.size() ? own : known);
-            complete(outcome);
+        switch (outcome) {
+            case TransactionOutcome.Done(List<Object> reply, byte[] encoded) -> {
+                rememberTypes();
+                complete(encoded, reply);
+            }
+            case TransactionOutcome.Repeated(byte[] encoded, List<Object> reply) -> {
+                rememberTypes();
+                complete(encoded, reply);
+            }
+            case TransactionOutcome.Refused(int write, Object reply, String reason) -> {
+                rememberTypes();
+                result.completeExceptionally(WriteSteps.refusal(reason, write, reply));
+            }
+            case TransactionOutcome.Thrown(Throwable error, String stackTrace) -> {
+                rememberTypes();
+                result.completeExceptionally(RemoteStackTrace.restore(error, stackTrace));
+            }
+            case TransactionOutcome.NeedsType(String type) -> {
+                List<EntityTypeKey<?>> more = new ArrayList<>(types);
+                more.add(new EntityTypeKey<>(type));
+                types = List.copyOf(more);
+                send();
+            }
+            case TransactionOutcome.Running running ->
+                await(
+                        HeldCall.outcomeOf(
+                                client, running, procedure.getClass().getName(), deadline.remaining(), result),
+                        this::onHeldFailure);
+            case TransactionOutcome.Fallback(String reason) ->
+                runHere("the replica's release cannot run it: " + reason);
+            case TransactionOutcome.Conflict _, TransactionOutcome.FencedOut _ ->
+                throw new IllegalStateException("A procedure cannot have the outcome " + outcome);
         }
+    }
+
+    private void rememberTypes() {
+        client.typesOfCalls.merge(kind(), types, (known, own) -> own.size() > known.size() ? own : known);
     }
 
     /** A read has no effect, so it starts again after the failure of its node. */
@@ -212,20 +232,11 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
         }
     }
 
-    private void complete(TransactionOutcome outcome) {
-        TransactionOutcome.Header header = outcome.header();
-        if (outcome.kind() == TransactionOutcome.Kind.THROWN) {
-            Throwable thrown = ((StatusReply<?>) outcome.values().getFirst()).getError();
-            result.completeExceptionally(RemoteStackTrace.restore(thrown, header.entityId()));
-        } else if (outcome.kind() == TransactionOutcome.Kind.REFUSED) {
-            result.completeExceptionally(WriteSteps.refusal(
-                    header.entityId(), header.step(), outcome.values().getFirst()));
-        } else {
-            try {
-                result.complete(TransactionKey.resultOf(outcome, client.results));
-            } catch (RuntimeException e) {
-                result.completeExceptionally(e);
-            }
+    private void complete(byte[] encoded, List<Object> reply) {
+        try {
+            result.complete(TransactionKey.resultOf(encoded, reply, client.results));
+        } catch (RuntimeException e) {
+            result.completeExceptionally(e);
         }
     }
 

@@ -57,8 +57,7 @@ final class ReadSteps implements Reads {
     private int protectedCount;
 
     /** The conflict that has ended the function early; null if none has. */
-    @Nullable
-    TransactionOutcome conflict;
+    TransactionOutcome.@Nullable Conflict conflict;
 
     ReadSteps(TransactionClient client, Duration timeout, WriteSteps writes) {
         this.writes = writes;
@@ -78,7 +77,7 @@ final class ReadSteps implements Reads {
         } else if (conflict == null && Long.bitCount(repeatedReadCount) == 1 && checkedStepCount < steps.size()) {
             checkedStepCount = steps.size();
             TransactionOutcome outcome = await(check(TransactionKey.NONE));
-            conflict = outcome.kind() == TransactionOutcome.Kind.CONFLICT ? outcome : null;
+            conflict = outcome instanceof TransactionOutcome.Conflict found ? found : null;
         }
         if (conflict != null) {
             throw writes.abort(new ReplicationException.Conflict(
@@ -110,8 +109,8 @@ final class ReadSteps implements Reads {
     public Object read(EntityTypeKey<?> type, EntityCommand<?> command) {
         writes.requireRoom(steps.size(), "reads");
         TransactionStep step = client.step(type, command);
-        TransactionOutcome outcome = await(send(step));
-        add(step, outcome.header().bytes());
+        var outcome = (TransactionOutcome.Done) await(send(step));
+        add(step, outcome.bytes());
         return outcome.values().getFirst();
     }
 
@@ -255,10 +254,10 @@ final class ReadSteps implements Reads {
     }
 
     /** Names what has changed in a conflict. */
-    String subjectOf(TransactionOutcome conflict) {
-        TransactionStep step = steps.get(conflict.header().step());
-        return conflict.header().entityId().isEmpty()
+    String subjectOf(TransactionOutcome.Conflict conflict) {
+        TransactionStep step = steps.get(conflict.read());
+        return conflict.entityId().isEmpty()
                 ? step.target()
-                : TransactionStep.describe(step.type(), conflict.header().entityId());
+                : TransactionStep.describe(step.type(), conflict.entityId());
     }
 }

@@ -60,8 +60,8 @@ record Submission<Reply>(
                         (outcome, failure) -> {
                             if (failure != null) {
                                 result.completeExceptionally(failure);
-                            } else if (outcome.kind() == TransactionOutcome.Kind.REPEATED) {
-                                complete(() -> repeated(outcome));
+                            } else if (outcome instanceof TransactionOutcome.Repeated stored) {
+                                complete(() -> repeated(stored));
                             } else {
                                 complete(() -> {
                                     writes.complete(outcome);
@@ -72,8 +72,9 @@ record Submission<Reply>(
                         client.callbacks);
     }
 
-    private Reply repeated(TransactionOutcome stored) {
-        return TransactionKey.<Pending<Reply>>resultOf(stored, client.results).get();
+    private Reply repeated(TransactionOutcome.Repeated stored) {
+        return TransactionKey.<Pending<Reply>>resultOf(stored.result(), stored.values(), client.results)
+                .get();
     }
 
     private void complete(Supplier<Reply> reply) {

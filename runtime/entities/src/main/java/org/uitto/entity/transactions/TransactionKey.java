@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.entity.internal.view.ViewKeys;
 import org.uitto.replicated.internal.idempotency.ResultCodec;
 import org.uitto.replicated.internal.part.Transact;
-import org.uitto.replicated.internal.part.TransactionOutcome;
 
 /**
  * The idempotency key of one call, as it is sent, and the encoding of the result that it stores: the number of its form, and then its value.
@@ -53,14 +52,12 @@ record TransactionKey(String key, long fingerprint) {
 
     /** Returns what the function of the first call has returned. */
     @SuppressWarnings({"unchecked", "NullAway", "TypeParameterUnusedInFormals"}) // That call had the same fingerprint.
-    static <R> R resultOf(TransactionOutcome repeated, ResultCodec codec) {
-        byte[] bytes = repeated.header().bytes();
+    static <R> R resultOf(byte[] bytes, List<Object> reply, ResultCodec codec) {
         if (bytes[0] == NULL || bytes[0] == VALUE) {
             return bytes[0] == NULL ? null : (R) codec.read(Arrays.copyOfRange(bytes, 1, bytes.length));
         }
         Pending<Object> pending = new Pending<>(bytes[0] == DONE);
-        pending.complete(
-                bytes[0] == DONE ? Done.getInstance() : repeated.values().getFirst());
+        pending.complete(bytes[0] == DONE ? Done.getInstance() : reply.getFirst());
         return (R) pending;
     }
 }

@@ -53,8 +53,8 @@ final class TransactionRun<R> {
 
     R run() {
         try {
-            TransactionOutcome stored = lookUp(false);
-            return stored == null ? attempts() : TransactionKey.resultOf(stored, client.results);
+            TransactionOutcome.Repeated stored = lookUp(false);
+            return stored == null ? attempts() : resultOf(stored);
         } finally {
             if (turn != null) {
                 turn.end();
@@ -62,7 +62,11 @@ final class TransactionRun<R> {
         }
     }
 
-    private @Nullable TransactionOutcome lookUp(boolean isFresh) {
+    private R resultOf(TransactionOutcome.Repeated stored) {
+        return TransactionKey.resultOf(stored.result(), stored.values(), client.results);
+    }
+
+    private TransactionOutcome.@Nullable Repeated lookUp(boolean isFresh) {
         return key.isPresent()
                 ? client.awaitRead(
                                 client.sender.lookUp(
@@ -88,10 +92,10 @@ final class TransactionRun<R> {
                 }
             }
             outcome = outcome == null ? commit(reads, writes, result) : outcome;
-            if (outcome.kind() == TransactionOutcome.Kind.REPEATED) {
-                return TransactionKey.resultOf(outcome, client.results);
-            } else if (outcome.kind() == TransactionOutcome.Kind.CONFLICT) {
-                awaitNextAttempt(reads.subjectOf(outcome), outcome.doubt());
+            if (outcome instanceof TransactionOutcome.Repeated stored) {
+                return resultOf(stored);
+            } else if (outcome instanceof TransactionOutcome.Conflict conflict) {
+                awaitNextAttempt(reads.subjectOf(conflict), conflict.doubt());
             } else if (!needsNoCopy(outcome, attempt)) {
                 complete(attempt, outcome);
                 return nullable(result);
@@ -123,7 +127,7 @@ final class TransactionRun<R> {
         }
         // Even a single read may have led to a later one that has failed.
         TransactionOutcome outcome = check(reads);
-        return outcome.kind() == TransactionOutcome.Kind.DONE ? null : outcome;
+        return outcome instanceof TransactionOutcome.Done ? null : outcome;
     }
 
     private TransactionOutcome check(ReadSteps reads) {
@@ -132,7 +136,7 @@ final class TransactionRun<R> {
 
     private TransactionOutcome commit(ReadSteps reads, WriteSteps writes, @Nullable R result) {
         if (writes.steps.isEmpty() && !key.isPresent()) {
-            return reads.isAtomic() ? TransactionOutcome.done(List.of()) : check(reads);
+            return reads.isAtomic() ? new TransactionOutcome.Done(List.of()) : check(reads);
         }
         List<TransactionStep> steps = new ArrayList<>(reads.steps);
         steps.addAll(writes.steps);
@@ -146,16 +150,12 @@ final class TransactionRun<R> {
 
     /** Returns whether an update was refused only because this release reads its record differently, without losing a field. */
     private boolean needsNoCopy(TransactionOutcome outcome, Attempt attempt) {
-        if (outcome.kind() != TransactionOutcome.Kind.REFUSED
-                || !(outcome.values().getFirst() instanceof RecordCommand.CopyDiffers<?> differs)) {
+        if (!(outcome instanceof TransactionOutcome.Refused(int write, RecordCommand.CopyDiffers<?> differs, var _))) {
             return false;
         } else if (!differs.unknownFields().isEmpty()) {
             throw new ReplicationException.Rejected(
                             "The transaction had no effect, because its update of "
-                                    + attempt.writes
-                                            .steps
-                                            .get(outcome.header().step())
-                                            .target()
+                                    + attempt.writes.steps.get(write).target()
                                     + " could lose the values of " + differs.unknownFields()
                                     + ", which this process reads differently than the leader. Deploy the same release on both.")
                     .withCaller();

@@ -344,8 +344,8 @@ final class TransactionSender {
                             } else if (hasKey && outcome.mayHaveMark(request.mode)) {
                                 marks.put(log, outcome.mark());
                             }
-                            if (!outcome.isFencedOut()) {
-                                count(log, request.mode, outcome.kind());
+                            if (!(outcome instanceof TransactionOutcome.FencedOut)) {
+                                count(log, request.mode, outcome);
                                 result.complete(outcome);
                             } else if (remaining.toMillis() > 0) {
                                 ask(log, steps, request.withTimeout(remaining), result);
@@ -356,12 +356,12 @@ final class TransactionSender {
                         Runnable::run);
     }
 
-    private void count(String log, Transact.Mode mode, TransactionOutcome.Kind kind) {
-        if (kind == TransactionOutcome.Kind.CONFLICT) {
+    private void count(String log, Transact.Mode mode, TransactionOutcome outcome) {
+        if (outcome instanceof TransactionOutcome.Conflict) {
             counters.ofLog(log).conflicts().increment();
-        } else if (kind == TransactionOutcome.Kind.REFUSED) {
+        } else if (outcome instanceof TransactionOutcome.Refused) {
             counters.ofLog(log).refusals().increment();
-        } else if (kind == TransactionOutcome.Kind.DONE && mode == Transact.Mode.COMMIT) {
+        } else if (outcome instanceof TransactionOutcome.Done && mode == Transact.Mode.COMMIT) {
             counters.ofLog(log).commits().increment();
         }
     }
@@ -399,25 +399,26 @@ final class TransactionSender {
      * @param onlyLog the only log to ask; empty for all
      * @param isFresh whether to ask the nodes for their logs even if they were asked recently
      */
-    CompletionStage<Optional<TransactionOutcome>> lookUp(
+    CompletionStage<Optional<TransactionOutcome.Repeated>> lookUp(
             Optional<String> onlyLog, HeaderFactory header, boolean isFresh, Duration timeout) {
         return logs(onlyLog, isFresh, timeout).thenCompose(groups -> lookUpIn(groups, header, timeout));
     }
 
     /** Like {@link #lookUp}, but asks no log if there is only one, because that gets the key with the request. */
-    CompletionStage<Optional<TransactionOutcome>> lookUpAmongSeveral(
+    CompletionStage<Optional<TransactionOutcome.Repeated>> lookUpAmongSeveral(
             Optional<String> onlyLog, HeaderFactory header, Duration timeout) {
         return logs(onlyLog, false, timeout)
                 .thenCompose(groups -> lookUpIn(groups.size() > 1 ? groups : List.of(), header, timeout));
     }
 
-    private CompletionStage<Optional<TransactionOutcome>> lookUpIn(
+    private CompletionStage<Optional<TransactionOutcome.Repeated>> lookUpIn(
             Collection<String> groups, HeaderFactory header, Duration timeout) {
         return StageResults.all(groups.stream()
                         .map(log -> lookUpIn(log, header, timeout))
                         .toList())
                 .thenApply(all -> all.stream()
-                        .filter(outcome -> outcome.kind() == TransactionOutcome.Kind.REPEATED)
+                        .filter(TransactionOutcome.Repeated.class::isInstance)
+                        .map(TransactionOutcome.Repeated.class::cast)
                         .findFirst());
     }
 
@@ -428,7 +429,7 @@ final class TransactionSender {
             if (failure != null) {
                 result.completeExceptionally(failure);
             } else if (groups.isEmpty()) {
-                result.complete(TransactionOutcome.done(List.of()));
+                result.complete(new TransactionOutcome.Done(List.of()));
             } else {
                 ask(
                         groups.getFirst(),

@@ -174,9 +174,7 @@ final class WriteSteps implements Writes {
 
     /** Passes on the replies of a commit, or throws its refusal. */
     void complete(TransactionOutcome outcome) {
-        if (outcome.kind() == TransactionOutcome.Kind.REFUSED) {
-            int step = outcome.header().step();
-            Object reply = outcome.values().getFirst();
+        if (outcome instanceof TransactionOutcome.Refused(int step, Object reply, var _)) {
             throw refusal(describeRefusal(step, reply), step, reply);
         }
         for (int i = 0; i < replies.size(); i++) {

@@ -4,6 +4,7 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NoSuchElementException;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.part.Compound;
 
@@ -44,7 +45,7 @@ final class CompoundFrame {
                 values.add(readable(reader.next()));
             }
             return ((Compound.Header) header).with(values);
-        } catch (ClassCastException e) {
+        } catch (ClassCastException | NoSuchElementException e) {
             throw new CodecException("A transaction is malformed: " + e.getMessage(), e);
         } finally {
             input.setPosition(end);

@@ -2,131 +2,217 @@ package org.uitto.replicated.internal.part;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.apache.pekko.pattern.StatusReply;
 import org.uitto.kryo.KryoSerializable;
 
-/**
- * The reply to a {@link Transact}.
- *
- * @param values the replies of steps, as its {@link Kind} describes
- */
-public record TransactionOutcome(TransactionOutcome.Header header, List<Object> values) implements Compound {
-    private static final byte[] NO_BYTES = {};
-    private static final Header DONE = new Header(Kind.DONE, Transact.NO_STEP, "", NO_BYTES);
-
-    /** The kind of outcome. */
-    public enum Kind {
-        /** The request has succeeded. It has one reply for each write, or else that of the read with its hash. */
-        DONE,
-        /** The reply of a read has changed, or the request {@linkplain #isFencedOut is fenced out}. It may have a doubt. */
-        CONFLICT,
-        /** A write has not agreed. It has the reply of that write. */
-        REFUSED,
-        /** The key has an outcome. It has the stored result, and the reply of the result's step if there was one. */
-        REPEATED,
-        /** A procedure has thrown. It has a {@code StatusReply} with that error, and the stack trace as its text. */
-        THROWN,
-        /** A procedure uses the entity type in the text, whose part its call does not name. */
-        NEEDS_TYPE,
-        /** The caller has to run a procedure itself, for the reason in the text. */
-        FALLBACK,
-        /** A procedure runs on a held state. Its only value names the scan from which the caller gets the outcome. */
-        RUNNING
-    }
-
-    /** Stands for the reply of a step that has none. */
-    public enum NoReply implements KryoSerializable {
-        INSTANCE
-    }
-
+/** The reply to a {@link Transact} or a {@link ProcedureCall}. Each case is sent and stored as a {@link Header} and its values. */
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
+public sealed interface TransactionOutcome extends Compound {
     /**
-     * All but the replies.
+     * The request has succeeded. The sent form does not name the kind of request, so only its sender can interpret {@code bytes}.
      *
-     * @param step the read that conflicts, or the write that refuses, each counted from the first of its kind
-     * @param entityId that of a {@link Transact.Outdated}, or the text of a procedure's outcome; otherwise empty
-     * @param bytes the hash of a read, a stored result, or a {@link #mark}
+     * @param values one reply for each write, the reply of a read, or that of the step that gives a procedure's result
+     * @param bytes the hash of a read, the result of a procedure, or the {@linkplain #withMark mark} after a check; empty after a commit
      */
-    @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    public record Header(Kind kind, int step, String entityId, byte[] bytes) implements Compound.Header {
+    record Done(List<Object> values, byte[] bytes) implements TransactionOutcome {
+        public Done(List<Object> values) {
+            this(values, Header.NO_BYTES);
+        }
+
         @Override
-        public TransactionOutcome with(List<Object> values) {
-            return new TransactionOutcome(this, values);
+        public Header header() {
+            return new Header(Kind.DONE, Transact.NO_STEP, "", bytes);
         }
     }
 
-    public static TransactionOutcome done(List<Object> replies) {
-        return DONE.with(replies);
+    /**
+     * The reply of a read has changed.
+     *
+     * @param read its number among the reads, from 0
+     * @param entityId that of the {@link Transact.Outdated}; empty if there is none
+     * @param doubt that of the {@link Transact.Outdated}; empty if there is none
+     */
+    record Conflict(int read, String entityId, String doubt, long mark) implements TransactionOutcome {
+        public Conflict(int read, String entityId, String doubt) {
+            this(read, entityId, doubt, Transact.NO_MARK);
+        }
+
+        @Override
+        public Header header() {
+            return new Header(Kind.CONFLICT, read, entityId, bytesOf(mark));
+        }
+
+        @Override
+        public List<Object> values() {
+            return doubt.isEmpty() ? List.of() : List.of(doubt);
+        }
     }
 
-    public static TransactionOutcome read(Object reply, byte[] hash) {
-        return new Header(Kind.DONE, Transact.NO_STEP, "", hash).with(List.of(reply));
+    /** The request was not handled, because its mark is too old. Its caller may send it again with this one. */
+    record FencedOut(long mark) implements TransactionOutcome {
+        @Override
+        public Header header() {
+            return new Header(Kind.CONFLICT, Transact.NO_STEP, "", bytesOf(mark));
+        }
     }
 
-    public static TransactionOutcome conflict(int read, String entityId) {
-        return new Header(Kind.CONFLICT, read, entityId, NO_BYTES).with(List.of());
+    /**
+     * A write has not agreed.
+     *
+     * @param write its number among the writes, from 0
+     * @param reason the message for the caller of a procedure, which knows none of the steps; empty for other callers
+     */
+    record Refused(int write, Object reply, String reason) implements TransactionOutcome {
+        @Override
+        public Header header() {
+            return new Header(Kind.REFUSED, write, reason, Header.NO_BYTES);
+        }
+
+        @Override
+        public List<Object> values() {
+            return List.of(reply);
+        }
     }
 
-    public static TransactionOutcome conflict(int read, Transact.Outdated cause) {
-        return new Header(Kind.CONFLICT, read, cause.entityId(), NO_BYTES)
-                .with(cause.doubt().isEmpty() ? List.of() : List.of(cause.doubt()));
+    /**
+     * The idempotency key has an outcome.
+     *
+     * @param values the reply of the step that gives the result, if there is one
+     */
+    record Repeated(byte[] result, List<Object> values) implements TransactionOutcome {
+        @Override
+        public Header header() {
+            return new Header(Kind.REPEATED, Transact.NO_STEP, "", result);
+        }
     }
 
-    /** Returns the {@link Transact.Outdated#doubt} of a conflict. */
-    public String doubt() {
-        return values.isEmpty() ? "" : (String) values.getFirst();
+    /** A procedure has thrown. */
+    record Thrown(Throwable error, String stackTrace) implements TransactionOutcome {
+        @Override
+        public Header header() {
+            return Header.of(Kind.THROWN, stackTrace);
+        }
+
+        @Override
+        public List<Object> values() {
+            return List.of(StatusReply.error(error));
+        }
     }
 
-    public static TransactionOutcome fencedOut() {
-        return conflict(Transact.NO_STEP, "");
+    /** A procedure uses an entity type whose part its call does not name. */
+    record NeedsType(String type) implements TransactionOutcome {
+        @Override
+        public Header header() {
+            return Header.of(Kind.NEEDS_TYPE, type);
+        }
     }
 
-    /** Returns whether the request was not handled, because its mark is too old. Its caller may send it again. */
-    public boolean isFencedOut() {
-        return header.kind == Kind.CONFLICT && header.step == Transact.NO_STEP;
+    /** The caller has to run a procedure itself. */
+    record Fallback(String reason) implements TransactionOutcome {
+        @Override
+        public Header header() {
+            return Header.of(Kind.FALLBACK, reason);
+        }
+    }
+
+    /** A procedure runs on a held state, and the caller gets its outcome from {@code scan}. */
+    record Running(Object scan) implements TransactionOutcome {
+        @Override
+        public Header header() {
+            return Header.of(Kind.RUNNING, "");
+        }
+
+        @Override
+        public List<Object> values() {
+            return List.of(scan);
+        }
+    }
+
+    /** Stands for the reply of a step that has none. */
+    enum NoReply implements KryoSerializable {
+        INSTANCE
+    }
+
+    /** The case that a {@link Header} encodes. */
+    enum Kind {
+        DONE,
+        CONFLICT,
+        REFUSED,
+        REPEATED,
+        THROWN,
+        NEEDS_TYPE,
+        FALLBACK,
+        RUNNING
+    }
+
+    /**
+     * The sent and stored form of all but the values. The names of its components are part of protocol version 7.
+     *
+     * @param entityId the text of any case
+     */
+    record Header(Kind kind, int step, String entityId, byte[] bytes) implements Compound.Header {
+        private static final byte[] NO_BYTES = {};
+
+        private static Header of(Kind kind, String text) {
+            return new Header(kind, Transact.NO_STEP, text, NO_BYTES);
+        }
+
+        @Override
+        public TransactionOutcome with(List<Object> values) {
+            return switch (kind) {
+                case DONE -> new Done(values, bytes);
+                case CONFLICT ->
+                    step == Transact.NO_STEP
+                            ? new FencedOut(markIn(bytes))
+                            : new Conflict(
+                                    step, entityId, values.isEmpty() ? "" : (String) values.getFirst(), markIn(bytes));
+                case REFUSED -> new Refused(step, values.getFirst(), entityId);
+                case REPEATED -> new Repeated(bytes, values);
+                case THROWN -> new Thrown(((StatusReply<?>) values.getFirst()).getError(), entityId);
+                case NEEDS_TYPE -> new NeedsType(entityId);
+                case FALLBACK -> new Fallback(entityId);
+                case RUNNING -> new Running(values.getFirst());
+            };
+        }
+    }
+
+    @Override
+    Header header();
+
+    @Override
+    default List<Object> values() {
+        return List.of();
     }
 
     /** Returns whether a write may follow this outcome of a request with a key, so that the caller needs a mark. */
-    public boolean mayHaveMark(Transact.Mode mode) {
-        return header.kind == Kind.CONFLICT || (header.kind == Kind.DONE && mode == Transact.Mode.CHECK);
+    default boolean mayHaveMark(Transact.Mode mode) {
+        return switch (this) {
+            case Conflict _, FencedOut _ -> true;
+            case Done _ -> mode == Transact.Mode.CHECK;
+            case Refused _, Repeated _, Thrown _, NeedsType _, Fallback _, Running _ -> false;
+        };
     }
 
     /** Returns a copy of an outcome that {@link #mayHaveMark}, with the leader's latest mark. */
-    public TransactionOutcome withMark(long mark) {
+    default TransactionOutcome withMark(long mark) {
+        Header own = header();
         return mark == Transact.NO_MARK
                 ? this
-                : new Header(
-                                header.kind,
-                                header.step,
-                                header.entityId,
-                                ByteBuffer.allocate(Long.BYTES).putLong(mark).array())
-                        .with(values);
+                : new Header(own.kind, own.step, own.entityId, bytesOf(mark)).with(values());
     }
 
     /** Returns the mark that was passed to {@link #withMark}, or {@link Transact#NO_MARK}. */
-    public long mark() {
-        return header.bytes.length == 0
-                ? Transact.NO_MARK
-                : ByteBuffer.wrap(header.bytes).getLong();
+    default long mark() {
+        return markIn(header().bytes);
     }
 
-    public static TransactionOutcome refused(int write, Object reply) {
-        return new Header(Kind.REFUSED, write, "", NO_BYTES).with(List.of(reply));
+    private static byte[] bytesOf(long mark) {
+        return mark == Transact.NO_MARK
+                ? Header.NO_BYTES
+                : ByteBuffer.allocate(Long.BYTES).putLong(mark).array();
     }
 
-    public static TransactionOutcome repeated(byte[] result, List<Object> reply) {
-        return new Header(Kind.REPEATED, Transact.NO_STEP, "", result).with(reply);
-    }
-
-    /** Returns the outcome of a procedure that has succeeded, in the form of {@link #repeated}. */
-    public static TransactionOutcome result(byte[] result, List<Object> reply) {
-        return new Header(Kind.DONE, Transact.NO_STEP, "", result).with(reply);
-    }
-
-    /** Returns an outcome of a procedure that has a text, and no result. */
-    public static TransactionOutcome of(Kind kind, String text, List<Object> values) {
-        return new Header(kind, Transact.NO_STEP, text, NO_BYTES).with(values);
-    }
-
-    public Kind kind() {
-        return header.kind;
+    private static long markIn(byte[] bytes) {
+        return bytes.length == 0 ? Transact.NO_MARK : ByteBuffer.wrap(bytes).getLong();
     }
 }

@@ -87,7 +87,7 @@ final class ProcedureHandler implements CallHandler<SharedState> {
         Transact request = expanded.expansion.request();
         if (request == null) {
             TransactionOutcome reply = replyWithoutRequest(expanded);
-            if (reply.kind() == TransactionOutcome.Kind.THROWN) {
+            if (reply instanceof TransactionOutcome.Thrown) {
                 onRefused(expanded.call);
             }
             return answer(state, expanded.call, reply);
@@ -116,7 +116,7 @@ final class ProcedureHandler implements CallHandler<SharedState> {
     }
 
     private static TransactionOutcome replyWithoutRequest(ExpandedCall expanded) {
-        return expanded.expansion.reply().apply(TransactionOutcome.done(List.of()));
+        return expanded.expansion.reply().apply(new TransactionOutcome.Done(List.of()));
     }
 
     private static Decision<Object, SharedState> answer(SharedState state, ProcedureCall call, Object reply) {

@@ -98,7 +98,7 @@ final class TransactionHandler {
         Transact.Header header = request.header();
         if (header.mode() == Transact.Mode.READ) {
             Object reply = read(state, request.values().getFirst(), trace);
-            return answer(state, request, TransactionOutcome.read(reply, hashOf(reply)));
+            return answer(state, request, new TransactionOutcome.Done(List.of(reply), hashOf(reply)));
         }
         if (request.hasKey()) {
             TransactionOutcome known = lookUp(state, request);
@@ -111,13 +111,14 @@ final class TransactionHandler {
             Object reply = read(state, request.values().get(i), trace);
             byte[] expected = header.hashes().get(i);
             if (reply instanceof Transact.Outdated outdated) {
-                return answer(state, request, TransactionOutcome.conflict(i, outdated));
+                return answer(
+                        state, request, new TransactionOutcome.Conflict(i, outdated.entityId(), outdated.doubt()));
             } else if (expected.length > 0 && !Arrays.equals(expected, hashOf(reply))) {
-                return answer(state, request, TransactionOutcome.conflict(i, ""));
+                return answer(state, request, new TransactionOutcome.Conflict(i, "", ""));
             }
         }
         return header.mode() == Transact.Mode.CHECK
-                ? answer(state, request, TransactionOutcome.done(List.of()))
+                ? answer(state, request, new TransactionOutcome.Done(List.of()))
                 : new Commit(state, request, trace).run();
     }
 
@@ -133,7 +134,7 @@ final class TransactionHandler {
                         || fences().admits(
                                         KeyFences.NO_SESSION, request.header().key(), request.mark())
                 ? null
-                : TransactionOutcome.fencedOut().withMark(mark());
+                : new TransactionOutcome.FencedOut(mark());
     }
 
     /** However this request ends, no commit with its key that was sent before passes after it. */
@@ -259,7 +260,8 @@ final class TransactionHandler {
             for (int i = header.hashes().size(); i < request.values().size(); i++) {
                 InPart step = request.values().get(i);
                 if (!write(step)) {
-                    return answer(before, request, TransactionOutcome.refused(replies.size() - 1, replies.getLast()));
+                    return answer(
+                            before, request, new TransactionOutcome.Refused(replies.size() - 1, replies.getLast(), ""));
                 } else if (replies.size() - 1 == header.resultStep()
                         && replies.get(header.resultStep()) == NoReply.INSTANCE) {
                     throw rejection(
@@ -276,10 +278,10 @@ final class TransactionHandler {
                         header.resultStep() == Transact.NO_STEP ? List.of() : List.of(replies.get(header.resultStep()));
                 add(
                         Objects.requireNonNull(runners.running(Transact.KEYS_PART)),
-                        useKey(state, request, TransactionOutcome.repeated(header.result(), reply)));
+                        useKey(state, request, new TransactionOutcome.Repeated(header.result(), reply)));
             }
             events.addAll(rowChanges);
-            steps.add(new Step.Reply(request.replyTo().unsafeUpcast(), TransactionOutcome.done(replies)));
+            steps.add(new Step.Reply(request.replyTo().unsafeUpcast(), new TransactionOutcome.Done(replies)));
             return new Decision<>(events, state, List.of(), steps, true, this::growth, null, maxPendingCount, false);
         }
 

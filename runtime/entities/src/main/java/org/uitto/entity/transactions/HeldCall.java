@@ -56,7 +56,7 @@ final class HeldCall {
     private static byte[] run(TransactionClient client, CallRequest call, Map<String, HeldEntities> held) {
         if (!client.heldCalls.tryAcquire()) {
             throw new RejectionException(new Rejection(
-                    ErrorCode.VIEW_BUILDING, // The caller retries that.
+                    ErrorCode.READ_DELAYED,
                     "The node already runs " + MAX_RUNNING + " procedures that stream. Retry later."));
         }
         try {
@@ -101,7 +101,7 @@ final class HeldCall {
             CompletionStage<?> result) {
         ScanMessage.Opened opened = (ScanMessage.Opened) running.scan();
         SharedKillSwitch cancellation = KillSwitches.shared(name);
-        var unused = result.whenComplete((_, _) -> cancellation.shutdown());
+        var _ = result.whenComplete((_, _) -> cancellation.shutdown());
         return CompletionStageConverter.direct(new ChunkReader(client.node, opened, name, ChunkReader.SHORT_SILENCE)
                         .pages(1)
                         .completionTimeout(timeout)

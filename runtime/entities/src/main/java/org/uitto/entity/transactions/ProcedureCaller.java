@@ -116,8 +116,7 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
         CompletionStage<TransactionOutcome> sent = client.sender.send(
                 steps, level == null ? Transact.Mode.COMMIT : Transact.Mode.READ, this, deadline.remaining());
         if (key.isPresent()) {
-            var unused =
-                    result.whenComplete((_, _) -> sent.toCompletableFuture().cancel(false));
+            var _ = result.whenComplete((_, _) -> sent.toCompletableFuture().cancel(false));
         }
         await(sent, this::onFailure);
     }
@@ -295,7 +294,7 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
         if (result.isDone()) {
             throw new CancellationException();
         }
-        var unused = client.sendable(TransactionKey.encode(value, client.results)); // Refuses what a replica would.
+        var _ = client.sendable(TransactionKey.encode(value, client.results)); // Refuses what a replica would.
         return value;
     }
 

@@ -90,7 +90,7 @@ final class StateReads implements Reads {
 
     @Override
     public RecordCommand.Current<?> get(EntityTypeKey<?> type, String id) {
-        var unused = new ShardingEnvelope<>(id, id); // Refuses an invalid id.
+        var _ = new ShardingEnvelope<>(id, id); // Refuses an invalid id.
         return getSelected(type, List.of(id)).getFirst();
     }
 
@@ -198,8 +198,7 @@ final class StateReads implements Reads {
                 unique.typeKey(),
                 new UniqueCommand.Lookup<>(unique.name(), unique.version(), key.toBytes(), client.noReplyTo()));
         if (!owner.delay().isEmpty()) {
-            throw source.fail(new RejectionException(
-                    new Rejection(ErrorCode.VIEW_BUILDING, owner.delay()))); // The caller retries that.
+            throw source.fail(new RejectionException(new Rejection(ErrorCode.READ_DELAYED, owner.delay())));
         }
         return Optional.of(owner.entityId()).filter(id -> !id.isEmpty());
     }
@@ -209,7 +208,7 @@ final class StateReads implements Reads {
         if (steps.purpose != WriteSteps.Purpose.READ) {
             return Reads.super.held(type, steps);
         }
-        var unused = partNames.apply(type);
+        var _ = partNames.apply(type);
         needsHeldState = !source.isRehearsal();
         throw new ProcedureCall.Interruption();
     }

@@ -49,7 +49,7 @@ final class ChunkWriter {
         try {
             return failure != null ? failure : nextOfPage();
         } catch (RejectionException e) {
-            boolean isTemporary = e.rejection().code() == ErrorCode.VIEW_BUILDING;
+            boolean isTemporary = e.rejection().code() == ErrorCode.READ_DELAYED;
             return fail(
                     isTemporary ? Status.UNAVAILABLE : Status.REFUSED,
                     e.rejection().message());

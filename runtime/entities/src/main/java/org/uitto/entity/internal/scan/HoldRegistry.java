@@ -42,7 +42,7 @@ public final class HoldRegistry {
     public HeldEntities hold(EntityTable committed) {
         if (held.size() >= MAX_COUNT) {
             throw new RejectionException(new Rejection(
-                    ErrorCode.VIEW_BUILDING, // The caller of a procedure retries that.
+                    ErrorCode.READ_DELAYED,
                     "The replica already serves " + MAX_COUNT + " large reads of " + key.name() + ". Retry later."));
         }
         HeldViews views = new HeldViews(key, committed);

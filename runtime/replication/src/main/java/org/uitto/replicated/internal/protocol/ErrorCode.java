@@ -27,8 +27,11 @@ public enum ErrorCode {
     /** The idempotency key was used, and it is unknown whether this command has taken effect. Uitto 0.4 reads it as {@link #ALREADY_HANDLED}. */
     KEY_OUTCOME_UNKNOWN(10, ALREADY_HANDLED),
 
-    /** The replica is building the view. Another may serve the read. */
-    VIEW_BUILDING(20),
+    /**
+     * The replica cannot serve the read yet, for the reason in the message: it is building or checking an index, or has reached a
+     * limit of concurrent reads. Another may serve the read, or the same one later.
+     */
+    READ_DELAYED(20),
 
     /** The replica lacks the view, or has disabled it. Another may serve the read. */
     VIEW_UNAVAILABLE(21),

@@ -43,8 +43,8 @@ final class FailureReporter {
             case KEY_REUSED -> new ReplicationException.IdempotencyKeyReused(failed.message());
             case ALREADY_HANDLED -> new ReplicationException.AlreadyHandled(failed.message());
             case KEY_OUTCOME_UNKNOWN -> new ReplicationException.UnknownOutcome(failed.message());
-            case VIEW_BUILDING, VIEW_UNAVAILABLE, VIEW_DISABLED, VIEW_NEEDS_UPGRADE, VIEW_CHANGED ->
-                new ReplicationException.ViewUnavailable(failed.message(), failed.code() == ErrorCode.VIEW_BUILDING);
+            case READ_DELAYED, VIEW_UNAVAILABLE, VIEW_DISABLED, VIEW_NEEDS_UPGRADE, VIEW_CHANGED ->
+                new ReplicationException.ViewUnavailable(failed.message(), failed.code() == ErrorCode.READ_DELAYED);
             case DUPLICATE_KEY ->
                 new ReplicationException.DuplicateKey(failed.message(), Rejection.constraintIn(failed.message()));
             case UNIQUE_UNAVAILABLE, UNIQUE_UNDECLARED -> new ReplicationException.UniqueUnavailable(failed.message());

@@ -27,22 +27,24 @@ record ReadResultHandler(ReadQueue reads, ReadTokens tokens, LeaderFinder leader
     }
 
     private void onReadResult(PendingCommand read, CommandResult result, long appliedIndex) {
-        if (result instanceof Failed failed && failed.failure() == ProxyInput.Failure.NOT_LEADER) {
-            if (reads.wentToLeader(failed.attempt())) {
-                leaders.forget(); // The replica reports the leader, if it knows one.
+        switch (result) {
+            case Failed failed
+            when failed.failure() == ProxyInput.Failure.NOT_LEADER -> {
+                if (reads.wentToLeader(failed.attempt())) {
+                    leaders.forget(); // The replica reports the leader, if it knows one.
+                }
+                reads.retryAtLeader(read);
             }
-            reads.retryAtLeader(read);
-        } else if (result instanceof Failed failed && failed.failure() == ProxyInput.Failure.OVERLOADED) {
-            read.replyHandler()
-                    .failed(new ReplicationException.Overloaded(
-                            failed.message())); // Safe even after retries, because a read has no effect.
-        } else if (result instanceof Failed failed
-                && (failed.code() == ErrorCode.VIEW_BUILDING
-                        || failed.code().is(ErrorCode.VIEW_UNAVAILABLE)
-                        || failed.code().isOfUnavailablePart())) {
-            reads.retryElsewhere(read, failed, appliedIndex).ifPresent(last -> finalResults.accept(read, last));
-        } else {
-            finalResults.accept(read, result);
+            case Failed failed
+            when failed.failure() == ProxyInput.Failure.OVERLOADED ->
+                // Safe even after retries, because a read has no effect.
+                read.replyHandler().failed(new ReplicationException.Overloaded(failed.message()));
+            case Failed failed
+            when failed.code() == ErrorCode.READ_DELAYED
+                    || failed.code().is(ErrorCode.VIEW_UNAVAILABLE)
+                    || failed.code().isOfUnavailablePart() ->
+                reads.retryElsewhere(read, failed, appliedIndex).ifPresent(last -> finalResults.accept(read, last));
+            default -> finalResults.accept(read, result);
         }
     }
 

@@ -41,7 +41,7 @@ final class Refusals {
 
     void onRefused(String contact, Failed refusal) {
         refusing.add(contact);
-        reason = refusal.code() == ErrorCode.VIEW_BUILDING || refusal.code() == ErrorCode.PART_STARTING
+        reason = refusal.code() == ErrorCode.READ_DELAYED || refusal.code() == ErrorCode.PART_STARTING
                 ? refusal
                 : reason;
     }

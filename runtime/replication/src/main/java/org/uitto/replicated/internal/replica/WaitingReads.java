@@ -150,7 +150,7 @@ final class WaitingReads<Command, Event, State> {
                         ErrorCode.PART_STARTING,
                         "A replica that may run the entity type is restoring or verifying its state.")
                 : new Rejection(
-                        ErrorCode.VIEW_BUILDING,
+                        ErrorCode.READ_DELAYED,
                         "A replica that may have the view is restoring or verifying its state.");
         for (int i = 0; i < batch.payload().count(); i++) {
             replies.add(batch.proxy(), reason.toResult(batch.firstNumber() + i, batch.attempt()));
@@ -295,7 +295,7 @@ final class WaitingReads<Command, Event, State> {
         if (result.isDone()) {
             return resultOf(batch, number, result);
         }
-        var unused = result.whenComplete((_, _) -> replica.execute(() -> {
+        var _ = result.whenComplete((_, _) -> replica.execute(() -> {
             replies.add(batch.proxy(), resultOf(batch, number, result));
             sendSoon();
         }));

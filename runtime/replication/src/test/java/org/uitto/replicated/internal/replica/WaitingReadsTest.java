@@ -79,6 +79,6 @@ class WaitingReadsTest {
                 Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Parts.class}, (_, _, _) -> fail());
 
         assertEquals(ErrorCode.PART_STARTING, postponedWith(parts));
-        assertEquals(ErrorCode.VIEW_BUILDING, postponedWith(null));
+        assertEquals(ErrorCode.READ_DELAYED, postponedWith(null));
     }
 }

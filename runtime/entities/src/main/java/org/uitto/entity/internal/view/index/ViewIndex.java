@@ -305,7 +305,7 @@ public final class ViewIndex implements RecordChange.Reader {
     Rejection refusalOf(ViewState view, boolean hasOptions, boolean skipsFailed) {
         // The version advances on another thread. Only with a builder do the rows have all committed changes.
         if (builder == null && (!setup.isVersionKnown().getAsBoolean() || context.hasFifthVersion())) {
-            return refusal(ErrorCode.VIEW_BUILDING, view.view + " waits until its replica has joined");
+            return refusal(ErrorCode.READ_DELAYED, view.view + " waits until its replica has joined");
         } else if (builder == null) {
             // A replica without a state may not have received the group's version yet.
             ErrorCode code = committed.range() == null ? ErrorCode.VIEW_UNAVAILABLE : ErrorCode.VIEW_NEEDS_UPGRADE;
@@ -317,7 +317,7 @@ public final class ViewIndex implements RecordChange.Reader {
         } else if (view.hasDifference()) {
             return changed(view);
         } else if (!view.isReady) {
-            ErrorCode code = view.failure == null || skipsFailed ? ErrorCode.VIEW_BUILDING : ErrorCode.VIEW_DISABLED;
+            ErrorCode code = view.failure == null || skipsFailed ? ErrorCode.READ_DELAYED : ErrorCode.VIEW_DISABLED;
             return refusal(code, statusOf(view).text());
         }
         return null;
@@ -332,10 +332,10 @@ public final class ViewIndex implements RecordChange.Reader {
         long writeCount = store == null ? 0 : store.submittedWriteCount();
         return this.<Object>read(slices, source -> {
             if (!view.isReady) { // The check of the stored rows runs meanwhile.
-                return refusal(ErrorCode.VIEW_BUILDING, view.view + " is being built");
+                return refusal(ErrorCode.READ_DELAYED, view.view + " is being built");
             } else if (store != null && store.startedWriteCount() > writeCount) {
                 // The store may have a later state than the unwritten rows. The caller repeats the request.
-                return refusal(ErrorCode.VIEW_BUILDING, view.view + " is being written");
+                return refusal(ErrorCode.READ_DELAYED, view.view + " is being written");
             }
             Object reply = scan(view, source, request, mayHaveFailures || view.mayHaveFailures());
             // A split may have ended while the scan waited for its thread.

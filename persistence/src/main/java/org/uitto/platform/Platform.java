@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,9 @@ public interface Platform {
 
     /** Returns the time of day in milliseconds since 1970. */
     long currentTimeMillis();
+
+    /** Returns a test of whether the calling thread has used {@code limit} of CPU time since this call. Only that thread may use it. */
+    BooleanSupplier cpuTimeLimit(Duration limit);
 
     /** Returns the heap of the process; empty in a simulation, or if it cannot be measured. */
     default Optional<Heap> heap() {

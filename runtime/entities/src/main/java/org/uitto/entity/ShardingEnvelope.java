@@ -2,6 +2,7 @@ package org.uitto.entity;
 
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.Envelope;
 import org.uitto.replicated.InvalidArgumentException;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
@@ -15,14 +16,17 @@ import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 public record ShardingEnvelope<Command>(String entityId, Command message) implements EntityCommand<Command>, Envelope {
     private static final int MAX_ID_LENGTH = PostCommitSideEffect.Send.MAX_ID_LENGTH;
 
-    /** Throws an {@link IllegalArgumentException} if the id is empty or too long. */
+    /** Throws an {@link IllegalArgumentException} if the id is null, empty or too long. */
     public ShardingEnvelope {
         checkId(entityId);
         Objects.requireNonNull(message, "message");
     }
 
-    static void checkId(String entityId) {
-        if (entityId.isEmpty() || entityId.length() > MAX_ID_LENGTH) {
+    static void checkId(@Nullable String entityId) {
+        if (entityId == null) {
+            throw new InvalidArgumentException(
+                    "An entity id must not be null. Check the field or variable that supplies it");
+        } else if (entityId.isEmpty() || entityId.length() > MAX_ID_LENGTH) {
             throw new InvalidArgumentException(
                     "An entity id must have 1 to " + MAX_ID_LENGTH + " characters, not " + entityId.length());
         }

@@ -6,6 +6,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.uitto.platform.Platform;
 
@@ -36,6 +37,11 @@ record InterruptiblePlatform(Platform platform) implements Platform {
     @Override
     public long currentTimeMillis() {
         return platform.currentTimeMillis();
+    }
+
+    @Override
+    public BooleanSupplier cpuTimeLimit(Duration limit) {
+        return platform.cpuTimeLimit(limit);
     }
 
     @Override

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.AbstractScheduler;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.event.LoggingAdapter;
@@ -24,6 +25,7 @@ final class SimulatedScheduler extends AbstractScheduler implements Platform {
     /** The wall-clock time at which a world starts. */
     private static final long EPOCH_MILLIS = 1_700_000_000_000L;
 
+    private static final long CPU_NANOS_PER_TEST = 1_000;
     private static final Duration JOIN_TIMEOUT = Duration.ofHours(1);
     private static final ThreadLocal<@Nullable World> BOOTING = new ThreadLocal<>();
 
@@ -79,6 +81,13 @@ final class SimulatedScheduler extends AbstractScheduler implements Platform {
     @Override
     public long currentTimeMillis() {
         return EPOCH_MILLIS + TimeUnit.NANOSECONDS.toMillis(world.nowNanos());
+    }
+
+    /** Virtual time stands still during a step, so each test counts as a fixed amount of work. */
+    @Override
+    public BooleanSupplier cpuTimeLimit(Duration limit) {
+        long[] usedNanos = {0};
+        return () -> (usedNanos[0] += CPU_NANOS_PER_TEST) >= limit.toNanos();
     }
 
     @Override

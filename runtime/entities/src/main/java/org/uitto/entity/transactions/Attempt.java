@@ -10,7 +10,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -58,6 +57,11 @@ final class Attempt implements Transaction {
     /** The entities that have got a command whose result is unknown here. */
     private final Set<Id> commanded = new HashSet<>();
 
+    /** The first of them in each type. */
+    private final Map<String, Id> commandedByType = new HashMap<>(0);
+
+    private final Map<String, WrittenRecords> writtenByType = new HashMap<>();
+
     Attempt(TransactionClient client, WriteSteps writes, Reads reads, Set<String> completeVersions) {
         this.client = client;
         this.completeVersions = completeVersions;
@@ -69,25 +73,33 @@ final class Attempt implements Transaction {
 
     @Override
     public <Command> EntityRef<Command> entityRefFor(EntityTypeKey<Command> type, String id) {
+        writes.beforeHarmlessUse();
         return client.sharding.entityRefFor(type, id);
     }
 
     @Override
     public <Value> ViewQuery<Value> query(View<?, Value> view) {
+        writes.beforeHarmlessUse();
         return client.sharding.query(view);
     }
 
     @Override
     public <Command, Reply> Pending<Reply> write(
             EntityRef<Command> entity, Function<ActorRef<Reply>, Command> command) {
-        commanded.add(new Id(entity.getTypeKey(), entity.getEntityId()));
+        onCommanded(entity);
         return writes.write(entity, command);
     }
 
     @Override
     public <Command> Pending<Done> tell(EntityRef<Command> entity, Command command) {
-        commanded.add(new Id(entity.getTypeKey(), entity.getEntityId()));
+        onCommanded(entity);
         return writes.tell(entity, command);
+    }
+
+    private void onCommanded(EntityRef<?> entity) {
+        Id id = new Id(entity.getTypeKey(), entity.getEntityId());
+        commanded.add(id);
+        commandedByType.putIfAbsent(id.type, id);
     }
 
     @Override
@@ -111,24 +123,16 @@ final class Attempt implements Transaction {
     }
 
     /** Refuses a query whose result a write of this attempt could change. */
-    private void requireUnaffected(String method, EntityTypeKey<?> type, BiPredicate<String, Object> isSelected) {
+    private void requireUnaffected(
+            String method, EntityTypeKey<?> type, Function<WrittenRecords, Optional<String>> findSelected) {
         writes.requireOpen();
-        if (writes.steps.isEmpty()) {
-            return; // A procedure that streams may have a query for each of its many known records.
+        Optional<Id> written = Optional.ofNullable(commandedByType.get(type.name()))
+                .or(() -> Optional.ofNullable(writtenByType.get(type.name()))
+                        .flatMap(findSelected)
+                        .map(id -> new Id(type, id)));
+        if (written.isPresent()) {
+            throw afterWrite(method, written.get());
         }
-        for (Id id : commanded) {
-            if (id.type.equals(type.name())) {
-                throw afterWrite(method, id);
-            }
-        }
-        records.forEach((id, known) -> {
-            if (known.isWritten
-                    && id.type.equals(type.name())
-                    && Stream.concat(known.before.stream(), known.value.stream())
-                            .anyMatch(value -> isSelected.test(id.entityId, value))) {
-                throw afterWrite(method, id);
-            }
-        });
     }
 
     private static Known known(RecordCommand.Current<?> current) {
@@ -164,10 +168,9 @@ final class Attempt implements Transaction {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // The constraint is one of these records.
     public <T> Optional<T> find(Unique<T> unique, Key key) {
         Predicate<T> hasKey = value -> unique.keyOf(value).equals(Optional.of(key));
-        requireUnaffected("find", unique.typeKey(), (_, value) -> hasKey.test((T) value));
+        requireUnaffected("find", unique.typeKey(), written -> written.findOwner(unique, key));
         return reads.lookup(unique, key)
                 .<T>flatMap(id -> copyOf(load(unique.typeKey(), id)))
                 .filter(hasKey);
@@ -203,20 +206,15 @@ final class Attempt implements Transaction {
         return rows(query, OptionalInt.of(limit));
     }
 
-    @SuppressWarnings("unchecked") // Only records are passed to the function.
     private <Value> List<ViewRow<Value>> rows(ViewQuery<Value> query, OptionalInt limit) {
         requireProtectable(query);
-        View<Object, ?> view = (View<Object, ?>) query.view();
-        requireUnaffected(
-                "list",
-                view.typeKey(),
-                (id, value) -> view.rowsOf(id, value).stream().anyMatch(row -> query.selects(row.key())));
+        requireUnaffected("list", query.view().typeKey(), written -> written.findSelected(query));
         return reads.rows(query, limit);
     }
 
     private void requireProtectable(ViewQuery<?> query) {
         try {
-            var unused = query.rangeInTransaction();
+            var _ = query.rangeInTransaction();
         } catch (IllegalStateException e) {
             throw writes.abortIfProcedure(e);
         }
@@ -230,7 +228,7 @@ final class Attempt implements Transaction {
 
     @Override
     public <T> Map<String, T> all(EntityTypeKey<RecordCommand<T>> type) {
-        requireUnaffected("list all records", type, (_, _) -> true);
+        requireUnaffected("list all records", type, WrittenRecords::findAny);
         return recordsOf(type, reads.entityIds(type));
     }
 
@@ -290,10 +288,15 @@ final class Attempt implements Transaction {
     }
 
     private void onWritten(EntityTypeKey<?> type, String entityId, Optional<?> value) {
-        records.merge(
+        Known known = records.merge(
                 new Id(type, entityId),
                 new Known(Optional.empty(), "", value, true),
                 (earlier, _) -> new Known(earlier.before, earlier.version, value, true));
+        writtenByType
+                .computeIfAbsent(type.name(), _ -> new WrittenRecords())
+                .add(
+                        entityId,
+                        Stream.concat(known.before.stream(), value.stream()).toList());
     }
 
     @Override

@@ -1,35 +1,36 @@
 package org.uitto.entity.transactions;
 
 import java.io.NotSerializableException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.platform.Platform;
 import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.part.ProcedureCall;
 import org.uitto.replicated.internal.part.ProcedureCall.Expansion;
+import org.uitto.replicated.internal.part.ProcedureRun;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.part.TransactionOutcome;
 
 /** One run of a procedure on a replica: an ordinary {@link Attempt}, whose reads are served from one state. */
 final class CallExpansion {
+    private static final Duration MAX_CPU_TIME = Duration.ofSeconds(1);
+
     private final TransactionClient client;
     private final CallRequest call;
     private final WriteSteps writes;
     private final ProcedureCall.Source source;
-    private final StateReads reads;
-
-    /** The first entity type that the procedure has used, and whose part the call does not name. */
-    private @Nullable String missingType;
 
     CallExpansion(TransactionClient client, CallRequest call, ProcedureCall.Source source) {
         this.client = client;
         this.call = call;
         this.source = source;
         this.writes = new WriteSteps(client, call.isRead() ? WriteSteps.Purpose.READ : WriteSteps.Purpose.CALL);
-        this.reads = new StateReads(client, source, writes, this::partOf);
     }
 
     private String partOf(EntityTypeKey<?> type) {
@@ -38,8 +39,7 @@ final class CallExpansion {
         if (part != null) {
             return part;
         }
-        missingType = missingType == null ? name : missingType;
-        throw new ProcedureCall.Interruption();
+        throw source.run().interrupt(new ProcedureRun.NeedsType(name));
     }
 
     Expansion run() {
@@ -47,29 +47,35 @@ final class CallExpansion {
         try {
             procedure = client.procedures.read(call.procedure());
         } catch (NotSerializableException e) {
-            return Expansion.of(new TransactionOutcome.Fallback(String.valueOf(e.getMessage())));
+            throw source.run().interrupt(new ProcedureRun.NeedsCaller(String.valueOf(e.getMessage())));
         }
+        BooleanSupplier isOutOfTime = Platform.of(source.system()).cpuTimeLimit(MAX_CPU_TIME);
+        writes.onUse = () -> {
+            source.run().requireRunning();
+            if (isOutOfTime.getAsBoolean()) {
+                throw source.run().interrupt(new ProcedureRun.OutOfTime(thrown(outOfTime())));
+            }
+        };
+        Reads reads = new StateReads(client, source, writes, this::partOf);
         Expansion expansion;
         try {
             Attempt attempt = new Attempt(client, writes, reads, Set.of(StateReads.VERSION));
             expansion = commit(writes.collect(() -> procedure.run(attempt)));
         } catch (ProcedureCall.Interruption e) {
-            if (missingType == null && reads.fallbackReason == null && !reads.needsHeldState) {
-                throw e;
-            }
-            expansion = Expansion.of(new TransactionOutcome.Done(List.of())); // Replaced below.
+            throw e;
         } catch (Throwable thrown) {
             expansion = Expansion.of(thrown(ApplicationExceptionPolicy.contain(thrown)));
         }
-        // The procedure may have caught the interruption.
-        if (missingType != null) {
-            return Expansion.of(new TransactionOutcome.NeedsType(missingType));
-        } else if (reads.needsHeldState) {
-            return Expansion.of(HeldCall.start(client, call, source));
-        }
-        return reads.fallbackReason == null
-                ? expansion
-                : Expansion.of(new TransactionOutcome.Fallback(reads.fallbackReason));
+        source.run().requireRunning();
+        return expansion;
+    }
+
+    private IllegalStateException outOfTime() {
+        return new IllegalStateException(
+                "The procedure " + call.name() + " had no effect, because it has used more than "
+                        + MAX_CPU_TIME.toSeconds()
+                        + " s of CPU time, during which its log handles nothing else. Check it for"
+                        + " an endless loop, divide the work into several calls, or use stream in a procedure that only reads.");
     }
 
     static TransactionOutcome thrown(Throwable failure) {

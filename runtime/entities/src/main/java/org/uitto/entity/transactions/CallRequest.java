@@ -62,4 +62,9 @@ record CallRequest(
     public Expansion expand(Source source) {
         return new CallExpansion(TransactionClient.ID.apply(source.system()), this, source).run();
     }
+
+    @Override
+    public TransactionOutcome startOnHeldState(Source source) {
+        return HeldCall.start(TransactionClient.ID.apply(source.system()), this, source);
+    }
 }

@@ -15,7 +15,7 @@ import org.uitto.entity.records.RecordCommand;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.replicated.internal.part.ProcedureCall.Interruption;
 
-/** Runs a procedure in its caller up to its first read, because only the types that it uses tell its log. */
+/** Runs a procedure in its caller up to its first read or write, because only the types that it uses tell its log. */
 final class FirstTypeSearch implements Reads {
     /** It has no state and no stack trace. */
     @SuppressWarnings("StaticAssignmentOfThrowable")
@@ -30,10 +30,15 @@ final class FirstTypeSearch implements Reads {
             TransactionClient client, Procedure<?> procedure, WriteSteps.Purpose purpose) {
         FirstTypeSearch search = new FirstTypeSearch();
         WriteSteps writes = new WriteSteps(client, purpose);
+        writes.onUse = () -> {
+            if (!writes.steps.isEmpty()) {
+                throw END;
+            }
+        };
         Attempt attempt = new Attempt(client, writes, search, Set.of());
         Procedure<?> copy = client.results.copy(procedure); // The caller may pass the same object again.
         try {
-            var unused = writes.collect(() -> copy.run(attempt));
+            var _ = writes.collect(() -> copy.run(attempt));
         } catch (Interruption _) {
             // As intended.
         } catch (Throwable thrown) {
@@ -80,10 +85,5 @@ final class FirstTypeSearch implements Reads {
     @Override
     public HeldReads held(EntityTypeKey<?> type, WriteSteps writes) {
         throw end(type);
-    }
-
-    @Override
-    public void onRepeatedRead() {
-        // It has only the procedure's own writes.
     }
 }

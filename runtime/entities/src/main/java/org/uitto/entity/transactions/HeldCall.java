@@ -23,6 +23,7 @@ import org.uitto.replicated.internal.idempotency.ResultCodec;
 import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.part.ProcedureCall;
+import org.uitto.replicated.internal.part.ProcedureRun;
 import org.uitto.replicated.internal.part.TransactionOutcome;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
@@ -70,23 +71,23 @@ final class HeldCall {
     private static TransactionOutcome outcomeOf(
             TransactionClient client, CallRequest call, Map<String, HeldEntities> held, ResultCodec results) {
         WriteSteps writes = new WriteSteps(client, WriteSteps.Purpose.READ);
-        HeldReads reads = new HeldReads(client, writes, type -> held.get(call.partOf(type.name())));
+        ProcedureRun run = new ProcedureRun();
+        HeldReads reads = new HeldReads(client, writes, run, type -> held.get(call.partOf(type.name())));
         TransactionOutcome outcome;
         try {
             Procedure<?> procedure = client.procedures.read(call.procedure());
             Attempt attempt = new Attempt(client, writes, reads, Set.of(StateReads.VERSION));
             outcome = new TransactionOutcome.Done(
                     List.of(), TransactionKey.encode(writes.collect(() -> procedure.run(attempt)), results));
-        } catch (ProcedureCall.Interruption _) {
-            outcome = new TransactionOutcome.Done(List.of()); // Replaced below.
         } catch (Throwable thrown) {
             outcome = CallExpansion.thrown(ApplicationExceptionPolicy.contain(thrown));
         }
-        // The procedure may have caught the interruption.
-        if (reads.rejection != null) {
-            throw reads.rejection;
+        if (run.cause() instanceof ProcedureRun.Failed(RuntimeException failure)) {
+            throw failure;
         }
-        return reads.missingType == null ? outcome : new TransactionOutcome.NeedsType(reads.missingType);
+        return run.cause() instanceof ProcedureRun.NeedsType(String type)
+                ? new TransactionOutcome.NeedsType(type)
+                : outcome;
     }
 
     /**

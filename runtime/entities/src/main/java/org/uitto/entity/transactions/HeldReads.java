@@ -25,25 +25,23 @@ import org.uitto.entity.internal.view.ViewReply;
 import org.uitto.entity.records.RecordCommand;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.internal.machine.RejectionException;
-import org.uitto.replicated.internal.part.ProcedureCall;
+import org.uitto.replicated.internal.part.ProcedureRun;
 import org.uitto.replicated.internal.protocol.Rejection;
 
 /** Serves the reads of a {@link HeldCall}. They may block, and their number is unlimited. Not thread-safe. */
 final class HeldReads implements Reads {
     private final TransactionClient client;
     private final WriteSteps writes;
+    private final ProcedureRun run;
     private final Function<EntityTypeKey<?>, @Nullable HeldEntities> states;
     private @Nullable HeldEntities last;
 
-    /** The first entity type that the procedure has used, and whose part the call does not name. */
-    @Nullable
-    String missingType;
-
-    /** Why a held state could not serve the procedure. */
-    @Nullable
-    RejectionException rejection;
-
-    HeldReads(TransactionClient client, WriteSteps writes, Function<EntityTypeKey<?>, @Nullable HeldEntities> states) {
+    HeldReads(
+            TransactionClient client,
+            WriteSteps writes,
+            ProcedureRun run,
+            Function<EntityTypeKey<?>, @Nullable HeldEntities> states) {
+        this.run = run;
         this.client = client;
         this.writes = writes;
         this.states = states;
@@ -52,8 +50,7 @@ final class HeldReads implements Reads {
     private HeldEntities stateOf(EntityTypeKey<?> type) {
         HeldEntities held = states.apply(type);
         if (held == null) {
-            missingType = missingType == null ? type.name() : missingType;
-            throw new ProcedureCall.Interruption();
+            throw run.interrupt(new ProcedureRun.NeedsType(type.name()));
         }
         last = held;
         return held;
@@ -73,8 +70,7 @@ final class HeldReads implements Reads {
         try {
             return read.get();
         } catch (RejectionException e) {
-            rejection = e;
-            throw new ProcedureCall.Interruption();
+            throw run.interrupt(new ProcedureRun.Failed(e));
         }
     }
 
@@ -133,7 +129,7 @@ final class HeldReads implements Reads {
 
     @Override
     public RecordCommand.Current<?> get(EntityTypeKey<?> type, String id) {
-        var unused = new ShardingEnvelope<>(id, id); // Refuses an invalid id.
+        var _ = new ShardingEnvelope<>(id, id); // Refuses an invalid id.
         HeldEntities held = recordsOf(type);
         return new RecordCommand.Current<>(
                 guarded(() -> Optional.ofNullable(held.find(id)).map(entity -> held.record(id, entity))),
@@ -183,6 +179,6 @@ final class HeldReads implements Reads {
     /** Ends an endless loop once the caller has given up. */
     @Override
     public void onRepeatedRead() {
-        var unused = guarded(Objects.requireNonNull(last)::count);
+        var _ = guarded(Objects.requireNonNull(last)::count);
     }
 }

@@ -30,7 +30,7 @@ public interface Procedure<R> extends KryoSerializable {
 
     /**
      * Reads and writes through {@code tx}; any other request is refused. It must not block, because its log waits for
-     * it. It may run several times, in part and on any thread, so it must have no side effects. It may use the clock
+     * it, and it is ended at its next use of {@code tx} after 1 s of CPU time, unless it streams. It may run several times, in part and on any thread, so it must have no side effects. It may use the clock
      * and random numbers. An exception aborts it, and reaches the caller like the error of a {@code StatusReply}.
      */
     R run(Transaction tx);

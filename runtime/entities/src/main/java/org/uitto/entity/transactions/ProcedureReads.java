@@ -15,14 +15,10 @@ import org.uitto.replicated.internal.part.TransactionScope;
 
 /** Applies the limits of a procedure to its reads, so that they are the same wherever it runs. Not thread-safe. */
 final class ProcedureReads implements Reads {
-    /** An endless loop over the same records would otherwise stop the log. */
-    private static final int MAX_REPEATED_READS = 1_000_000;
-
     private final Reads source;
     private final WriteSteps writes;
     private int stepCount;
     private int valueCount;
-    private int repeatedCount;
 
     ProcedureReads(Reads source, WriteSteps writes) {
         this.source = source;
@@ -97,10 +93,6 @@ final class ProcedureReads implements Reads {
 
     @Override
     public void onRepeatedRead() {
-        if (++repeatedCount > MAX_REPEATED_READS) {
-            throw writes.abort(new IllegalStateException("The procedure had no effect, because it has read the same"
-                    + " records more than " + MAX_REPEATED_READS + " times. Check it for an endless loop."));
-        }
         outside(() -> {
             source.onRepeatedRead();
             return true;

@@ -42,5 +42,5 @@ interface Reads {
     }
 
     /** Called for each read that the attempt has served from its own cache. */
-    void onRepeatedRead();
+    default void onRepeatedRead() {}
 }

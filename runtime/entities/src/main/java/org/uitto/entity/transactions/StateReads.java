@@ -34,6 +34,7 @@ import org.uitto.replicated.InvalidArgumentException;
 import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.part.ProcedureCall;
+import org.uitto.replicated.internal.part.ProcedureRun;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
 
@@ -51,13 +52,6 @@ final class StateReads implements Reads {
     private final WriteSteps writes;
     private final Function<EntityTypeKey<?>, String> partNames;
     private final Map<EntityTypeKey<?>, Part> parts = new HashMap<>();
-
-    /** Why the caller has to run the procedure; null if it does not. */
-    @Nullable
-    String fallbackReason;
-
-    /** Whether the procedure streams, and so has to start again on another thread. */
-    boolean needsHeldState;
 
     StateReads(
             TransactionClient client,
@@ -99,8 +93,8 @@ final class StateReads implements Reads {
         Part part = open(type);
         if (part.behavior != null && !ids.isEmpty() && !RecordBehavior.class.isAssignableFrom(part.behavior)) {
             // Only its handler can show whether a wrapped behavior has records.
-            fallbackReason = type.name() + " is not known to be a type of records";
-            throw new ProcedureCall.Interruption();
+            throw source.run()
+                    .interrupt(new ProcedureRun.NeedsCaller(type.name() + " is not known to be a type of records"));
         }
         List<@Nullable EntityRecord> records = recordsOf(type, part, ids);
         List<RecordCommand.Current<?>> values = new ArrayList<>(ids.size());
@@ -209,12 +203,6 @@ final class StateReads implements Reads {
             return Reads.super.held(type, steps);
         }
         var _ = partNames.apply(type);
-        needsHeldState = !source.isRehearsal();
-        throw new ProcedureCall.Interruption();
-    }
-
-    @Override
-    public void onRepeatedRead() {
-        // All values are from one moment.
+        throw source.run().interrupt(new ProcedureRun.NeedsHeldState());
     }
 }

@@ -43,6 +43,9 @@ final class WriteSteps implements Writes {
     /** Why a step is missing. The attempt must not commit without it, even if its function catches this. */
     private volatile @Nullable RuntimeException failure;
 
+    /** Runs on the function's thread before each use of the transaction, and may end the attempt. */
+    Runnable onUse = () -> {};
+
     WriteSteps(TransactionClient client, Purpose purpose) {
         this.purpose = purpose;
         this.client = client;
@@ -104,6 +107,14 @@ final class WriteSteps implements Writes {
             throw abort(new IllegalStateException("The transaction had no effect, because tx was used on the thread "
                     + Thread.currentThread().getName()
                     + ". Use it only on the thread of its function, and not in a parallel stream or a callback."));
+        }
+        onUse.run();
+    }
+
+    /** Precedes a method that is also allowed on other threads, and after the function has returned. */
+    void beforeHarmlessUse() {
+        if (!isClosed && owner.equals(Thread.currentThread())) {
+            onUse.run();
         }
     }
 

@@ -10,6 +10,7 @@ import static org.uitto.entity.transactions.TransactionCluster.balanceOf;
 import static org.uitto.entity.transactions.TransactionCluster.failureOf;
 import static org.uitto.entity.transactions.TransactionCluster.joined;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -18,9 +19,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.apache.pekko.Done;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -28,6 +31,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Key;
+import org.uitto.entity.View;
 import org.uitto.entity.ViewRow;
 import org.uitto.entity.records.RecordBehavior;
 import org.uitto.entity.records.Sequence;
@@ -199,12 +203,78 @@ public class ProceduresTest {
     @Test
     void stackOverflowAndEndlessReadsFailOnlyTheirCall() {
         assertInstanceOf(StackOverflowError.class, failureAfterWrite(_ -> depthOf(0)));
-        assertRefused("endless loop", failureAfterWrite(tx -> {
-            while (tx.get(Owner.KEY, "never").isPresent()) {
-                tx.get(Pet.KEY, "never");
+        Throwable failure = failureOf(transactions
+                .withTimeout(fallsBack() ? Duration.ofSeconds(5) : TIMEOUT)
+                .call(custom(tx -> {
+                    tx.put(Owner.KEY, "never", new Owner("never"));
+                    while (tx.get(Owner.KEY, "never").isPresent()) {
+                        tx.get(Pet.KEY, "never");
+                    }
+                    return 0;
+                })));
+
+        assertRefused("endless loop", failure);
+        assertRefused(fallsBack() ? "timeout" : Custom.class.getName() + " had no effect", failure);
+        assertEquals(Optional.empty(), cluster.records(Owner.KEY).get("never"));
+    }
+
+    /** The function of the view counts the work, which would be quadratic if each query examined all earlier writes. */
+    @Test
+    void importExaminesEachOfItsWritesOnce() {
+        AtomicInteger calls = new AtomicInteger();
+        View<Pet, Done> counting = View.of(Pet.KEY, "by-owner", 1, (id, pet) -> {
+            calls.incrementAndGet();
+            return Pet.BY_OWNER.rowsOf(id, pet);
+        });
+        int count = fallsBack() ? 50 : 900;
+
+        Object examined = call(custom(tx -> {
+            calls.set(0);
+            for (int i = 0; i < count; i++) {
+                if (tx.rows(tx.query(counting).prefix("import", "pet " + i)).isEmpty()) {
+                    tx.create(Pet.KEY, "import-" + i, new Pet("import", "pet " + i));
+                }
             }
-            return 0;
+            return calls.get();
         }));
+
+        assertEquals(count - 1, examined);
+        assertEquals(count, call(new DeleteOwner("import")));
+    }
+
+    @Test
+    void queryIsRefusedOnlyForTheFirstAndTheLatestValueOfAWrittenRecord() {
+        addOwner("from");
+        call(new AddPet("moved", new Pet("from", "Rex"), 1));
+        Function<String, Function<Transaction, Object>> listing = owner -> tx -> {
+            tx.put(Pet.KEY, "moved", new Pet("via", "Rex"));
+            tx.rows(tx.query(Pet.BY_OWNER).prefix("other"));
+            tx.put(Pet.KEY, "moved", new Pet("to", "Rex"));
+            return tx.rows(tx.query(Pet.BY_OWNER).prefixes(List.of(Key.of("a"), Key.of(owner))))
+                    .size();
+        };
+
+        assertRefused("after its write to Pet \"moved\"", failureAfterWrite(listing.apply("from")));
+        assertRefused("after its write to Pet \"moved\"", failureAfterWrite(listing.apply("to")));
+        assertRefused("after its write to Owner", failureAfterWrite(tx -> tx.find(Owner.EMAIL, Key.of("never"))));
+        assertEquals(0, call(custom(listing.apply("via"))));
+        assertEquals(1, call(new DeleteOwner("to")));
+    }
+
+    @Test
+    @SuppressWarnings("NullAway")
+    void nullIdIsNamed() {
+        List<Function<Transaction, Object>> uses = List.of(
+                tx -> tx.get(Pet.KEY, null),
+                tx -> tx.create(Pet.KEY, null, new Pet("a", "b")),
+                tx -> tx.delete(Pet.KEY, null),
+                tx -> tx.entityRefFor(Account.KEY, null),
+                tx -> tx.find(Owner.EMAIL, Key.of("nobody")).or(() -> tx.get(Owner.KEY, null)));
+
+        for (Function<Transaction, Object> use : uses) {
+            Throwable failure = assertInstanceOf(InvalidArgumentException.class, failureAfterWrite(use));
+            assertTrue(String.valueOf(failure.getMessage()).contains("id must not be null"), failure.getMessage());
+        }
     }
 
     private static int depthOf(int depth) {
@@ -313,11 +383,11 @@ public class ProceduresTest {
         CompletionStage<Object> result = transactions
                 .withTimeout(TIMEOUT.multipliedBy(10))
                 .read(custom(tx -> {
-                    var unused = tx.stream(Owner.KEY).findAny();
+                    var _ = tx.stream(Owner.KEY).findAny();
                     started.complete(true);
                     try {
                         while (true) {
-                            var unusedAgain = tx.stream(Owner.KEY).findAny();
+                            var _ = tx.stream(Owner.KEY).findAny();
                             LockSupport.parkNanos(10_000_000);
                         }
                     } finally {
@@ -444,7 +514,7 @@ public class ProceduresTest {
         public Boolean run(Transaction tx) {
             var account = tx.entityRefFor(Account.PORTED, id);
             long balance = tx.<Account.Command, Long>read(account, Account.GetBalance::new);
-            var unused = tx.<Account.Command, Long>write(account, replyTo -> new Account.Announce(1, replyTo));
+            var _ = tx.<Account.Command, Long>write(account, replyTo -> new Account.Announce(1, replyTo));
             return balance == 0 || Account.ANNOUNCED.contains(id + " " + balance);
         }
     }

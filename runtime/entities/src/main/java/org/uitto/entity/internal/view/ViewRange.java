@@ -3,6 +3,9 @@ package org.uitto.entity.internal.view;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
 
 /**
  * The {@linkplain ViewKeys positions} that a query selects. A <em>tie</em> is the rows of one entity that are equal in the
@@ -85,6 +88,19 @@ public record ViewRange(
                 .stream()
                         .anyMatch(own -> Arrays.compareUnsigned(ViewKeys.concat(own, from), position) <= 0
                                 && Arrays.compareUnsigned(position, ViewKeys.concat(own, until)) < 0);
+    }
+
+    /** Returns the value of an encoded key that this range {@linkplain #contains contains}, without visiting the others. */
+    public <T> Optional<T> findIn(NavigableMap<byte[], T> byKey) {
+        for (byte[] own : isMerged() ? merged : List.of(prefix)) {
+            Map.Entry<byte[], T> first = byKey.ceilingEntry(ViewKeys.concat(own, from));
+            if (first != null
+                    && Arrays.compareUnsigned(ViewKeys.concat(first.getKey(), (byte) 0), ViewKeys.concat(own, until))
+                            < 0) {
+                return Optional.of(first.getValue());
+            }
+        }
+        return Optional.empty();
     }
 
     public Comparator<byte[]> order() {

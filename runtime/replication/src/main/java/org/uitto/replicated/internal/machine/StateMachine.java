@@ -10,6 +10,7 @@ import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.Timers;
 import org.uitto.replicated.ViewStatus;
 import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.part.CallHandler;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
 
 /**

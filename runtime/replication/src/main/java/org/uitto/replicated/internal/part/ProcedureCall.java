@@ -30,8 +30,15 @@ public interface ProcedureCall {
 
     ActorRef<TransactionOutcome> replyTo();
 
-    /** Runs the procedure on one state. That changes nothing, so it can always be repeated. */
+    /**
+     * Runs the procedure on one state. That changes nothing, so it can always be repeated.
+     *
+     * @throws Interruption if the {@linkplain Source#run run} was interrupted, even if the procedure has caught that
+     */
     Expansion expand(Source source);
+
+    /** Starts a procedure that streams on another thread, and returns the reply that names that run. */
+    TransactionOutcome startOnHeldState(Source source);
 
     /**
      * The result of one run of a procedure.
@@ -45,12 +52,11 @@ public interface ProcedureCall {
         }
     }
 
-    /**
-     * One state of a log. A method that cannot serve the procedure now throws an {@link Interruption}. The result of
-     * the expansion is then ignored, even if the procedure has caught that.
-     */
+    /** One state of a log, for one run. A method that cannot serve the procedure now interrupts that run. */
     interface Source {
         ActorSystem<?> system();
+
+        ProcedureRun run();
 
         /** Returns whether the procedure runs on another thread, only to find out what the disk store has to load. */
         boolean isRehearsal();
@@ -68,7 +74,9 @@ public interface ProcedureCall {
         void beforeStoredQuery();
 
         /** Ends the expansion, and fails the call as a command whose handler has thrown {@code cause}. */
-        Interruption fail(RuntimeException cause);
+        default Interruption fail(RuntimeException cause) {
+            return run().interrupt(new ProcedureRun.Failed(cause));
+        }
     }
 
     /** Ends a run of a procedure. It is no exception, so that the usual catch clauses let it pass. */

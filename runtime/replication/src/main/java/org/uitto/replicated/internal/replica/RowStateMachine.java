@@ -12,7 +12,6 @@ import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.idempotency.GroupKeys;
 import org.uitto.replicated.internal.idempotency.KeyTask;
 import org.uitto.replicated.internal.machine.ActorWithRows;
-import org.uitto.replicated.internal.machine.CallHandler;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.EntityAddressing.Address;
 import org.uitto.replicated.internal.machine.Parts;
@@ -25,6 +24,7 @@ import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.machine.Traced;
 import org.uitto.replicated.internal.messaging.GroupMessages;
 import org.uitto.replicated.internal.messaging.MessageCommand;
+import org.uitto.replicated.internal.part.CallHandler;
 import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
 
 /**

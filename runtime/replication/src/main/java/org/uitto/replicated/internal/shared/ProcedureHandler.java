@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -20,13 +21,14 @@ import org.uitto.replicated.Envelope;
 import org.uitto.replicated.internal.behavior.SlicesMovedException;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
-import org.uitto.replicated.internal.machine.CallHandler;
 import org.uitto.replicated.internal.machine.DeferredReply;
 import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateStore;
+import org.uitto.replicated.internal.part.CallHandler;
 import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.part.ProcedureCall;
+import org.uitto.replicated.internal.part.ProcedureRun;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.part.TransactionCounters;
 import org.uitto.replicated.internal.part.TransactionOutcome;
@@ -171,9 +173,7 @@ final class ProcedureHandler implements CallHandler<SharedState> {
         /** The replies to its commands, which a rehearsal cannot compute. */
         private final List<ProcedureRehearsal.Replied> replies = new ArrayList<>(0);
 
-        // At most one is set, by the first interruption.
-        private @Nullable Result interruption;
-        private @Nullable RuntimeException failure;
+        private final ProcedureRun run = new ProcedureRun();
 
         Run(SharedState state, ProcedureCall call, @Nullable Predicate<String> isBusy, int loadCount) {
             this.state = state;
@@ -188,15 +188,34 @@ final class ProcedureHandler implements CallHandler<SharedState> {
                 throw new RejectionException(Rejection.of("A replica runs procedures only with protocol version 8."
                         + " Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md."));
             }
+            return resultOf(Run::expand);
+        }
+
+        private Result resultOf(Function<Run, Result> action) {
             try {
-                return expand();
+                return action.apply(this);
             } catch (ProcedureCall.Interruption _) {
-                if (failure != null) {
-                    onRefused(call);
-                    throw failure;
-                }
-                return Objects.requireNonNull(interruption);
+                return switch (Objects.requireNonNull(run.cause())) {
+                    case ProcedureRun.Waits(Result next) -> next;
+                    case ProcedureRun.NeedsType(String type) -> replying(new TransactionOutcome.NeedsType(type));
+                    case ProcedureRun.NeedsCaller(String reason) -> replying(new TransactionOutcome.Fallback(reason));
+                    case ProcedureRun.NeedsHeldState _ ->
+                        new Run(state, call, isBusy, loadCount).resultOf(Run::startOnHeldState);
+                    case ProcedureRun.OutOfTime(TransactionOutcome reply) -> replying(reply);
+                    case ProcedureRun.Failed(RuntimeException failure) -> {
+                        onRefused(call);
+                        throw failure;
+                    }
+                };
             }
+        }
+
+        private Result replying(TransactionOutcome reply) {
+            return new Expanded(new ExpandedCall(call, ProcedureCall.Expansion.of(reply)), List.of());
+        }
+
+        private Result startOnHeldState() {
+            return replying(call.startOnHeldState(this));
         }
 
         private Result expand() {
@@ -223,9 +242,7 @@ final class ProcedureHandler implements CallHandler<SharedState> {
         private ProcedureCall.Expansion runProcedure() {
             long startNanos = platform.nanoTime();
             try {
-                ProcedureCall.Expansion expansion = call.expand(this);
-                requireRunning();
-                return expansion;
+                return call.expand(this);
             } finally {
                 long nanos = platform.nanoTime() - startNanos;
                 counts.nanos().add(nanos);
@@ -277,14 +294,12 @@ final class ProcedureHandler implements CallHandler<SharedState> {
         }
 
         private ProcedureCall.Interruption interrupt(Result result) {
-            interruption = result;
-            return new ProcedureCall.Interruption();
+            return run.interrupt(new ProcedureRun.Waits(result));
         }
 
-        private void requireRunning() {
-            if (interruption != null || failure != null) {
-                throw new ProcedureCall.Interruption();
-            }
+        @Override
+        public ProcedureRun run() {
+            return run;
         }
 
         @Override
@@ -304,7 +319,7 @@ final class ProcedureHandler implements CallHandler<SharedState> {
 
         @Override
         public Object read(InPart step) {
-            requireRunning();
+            run.requireRunning();
             try {
                 awaitTurn(step.value() instanceof Envelope ? List.of(step.key()) : List.of(), step, true);
                 Object reply = transactions.read(state, step, Handling.NONE);
@@ -317,24 +332,17 @@ final class ProcedureHandler implements CallHandler<SharedState> {
 
         @Override
         public void load(List<InPart> steps) {
-            requireRunning();
+            run.requireRunning();
             requireLoaded(steps, true);
         }
 
         /** After a rehearsal, the rows are in the caches of the store and the operating system. */
         @Override
         public void beforeStoredQuery() {
-            requireRunning();
+            run.requireRunning();
             if (loadCount == 0) {
                 throw interrupt(new Unloaded(() -> rehearse(List.of())));
             }
-        }
-
-        @Override
-        public ProcedureCall.Interruption fail(RuntimeException cause) {
-            requireRunning();
-            failure = cause;
-            return new ProcedureCall.Interruption();
         }
     }
 }

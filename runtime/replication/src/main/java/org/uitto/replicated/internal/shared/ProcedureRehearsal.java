@@ -5,6 +5,7 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.part.ProcedureCall;
+import org.uitto.replicated.internal.part.ProcedureRun;
 
 /**
  * Runs a procedure on a reader thread of the disk store, only to find out what it reads. The store may be newer than
@@ -18,6 +19,7 @@ final class ProcedureRehearsal implements ProcedureCall.Source {
     private final SharedState state;
     private final List<Object> commands;
     private final List<Replied> replies;
+    private final ProcedureRun run = new ProcedureRun();
 
     /** @param missing the commands that are known to need a load */
     ProcedureRehearsal(ActorSystem<?> system, SharedState state, List<?> missing, List<Replied> replies) {
@@ -43,6 +45,11 @@ final class ProcedureRehearsal implements ProcedureCall.Source {
     @Override
     public ActorSystem<?> system() {
         return system;
+    }
+
+    @Override
+    public ProcedureRun run() {
+        return run;
     }
 
     @Override
@@ -82,10 +89,5 @@ final class ProcedureRehearsal implements ProcedureCall.Source {
     @Override
     public void beforeStoredQuery() {
         // It may block.
-    }
-
-    @Override
-    public ProcedureCall.Interruption fail(RuntimeException cause) {
-        return new ProcedureCall.Interruption();
     }
 }

@@ -39,12 +39,21 @@ final class SlowHandlerLogger {
         startNanos += nanos;
         if (nanos >= THRESHOLD_NANOS) {
             LOG.warn(
-                    "Slow handler: {} {}{} took {} ms in replica {}, and the group's other commands had to wait. Move blocking work to a dispatcher of your own, and send its result as a command.",
+                    "Slow handler: {} {} took {} ms in replica {}, and the group's other commands had to wait. Move blocking work to a dispatcher of your own, and send its result as a command.",
                     role,
-                    subject == null ? "a command without events" : ProcedureCall.classNameOf(subject),
-                    entityId == null ? "" : " for entity \"" + entityId.replaceAll("\\p{Cntrl}", "?") + "\"",
+                    describe(subject, entityId),
                     TimeUnit.NANOSECONDS.toMillis(nanos),
                     context.getSelf().path().name());
         }
+    }
+
+    private static String describe(@Nullable Object subject, @Nullable String entityId) {
+        if (subject instanceof ProcedureCall call) {
+            return "a write of the procedure " + call.name(); // Its mailbox is no entity.
+        }
+        return (subject == null
+                        ? "a command without events"
+                        : subject.getClass().getName())
+                + (entityId == null ? "" : " for entity \"" + entityId.replaceAll("\\p{Cntrl}", "?") + "\"");
     }
 }

@@ -1,16 +1,15 @@
-package org.uitto.replicated.internal.machine;
+package org.uitto.replicated.internal.part;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.uitto.replicated.internal.part.ProcedureCall;
 
 /** Expands the calls of procedures for the leader of a shared log. Used on the replica's thread. */
 public interface CallHandler<State> {
     /**
-     * Runs a procedure on the speculative state. Throws like {@link StateMachine#handle}.
+     * Runs a procedure on the speculative state. Throws like the handler of a command.
      *
      * @param isBusy whether the call would have to wait for a mailbox
      * @param loadCount how often the call has been {@link Unloaded}

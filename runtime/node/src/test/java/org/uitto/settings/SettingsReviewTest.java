@@ -5,10 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigParseOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Likely mistakes under {@code uitto} are never accepted silently, and working settings are never refused. */
 class SettingsReviewTest {
-    private static final Config DEFAULTS = ConfigFactory.defaultReference();
+    private static final Config DEFAULTS = SettingsReview.defaults(SettingsReviewTest.class.getClassLoader());
 
     @TempDir
     private Path folder;
@@ -38,6 +41,7 @@ class SettingsReviewTest {
                 "uitto.journal { reserve = 0, segment-size = 4194304, directory = /var/lib/shop/journal }",
                 "uitto.journal.circuit-breaker.max-failures = 5",
                 "uitto.journal { event-adapters { mine = \"a.B\" }, event-adapter-bindings { \"a.C\" = mine } }",
+                "uitto.event-loop { max-cores = 0, busy-poll = 50 us, raft.throughput = 5 }",
                 "uitto.journal.max-message-batch-size = 100",
                 "uitto.my-journal { class = \"a.Journal\", directroy = \"x\" }",
                 "uitto.snapshot-store.directory = ${user.home}\"/snapshots\"",
@@ -57,7 +61,7 @@ class SettingsReviewTest {
                     uitto.snapshotStore.directory = x               | uitto.snapshot-store.directory
                     uitto.log.jurnal = jdbc-journal                 | uitto.log.journal
                     """)
-    void refusesAMisspelledDataSettingUnlessDataExists(String settings, String meant) throws IOException {
+    void refusesAMisspelledDataSettingAndNamesExistingData(String settings, String meant) throws IOException {
         Config known = ConfigFactory.parseString("uitto { journal.directory = \"" + folder
                         + "/journal\", snapshot-store.directory = \"" + folder + "/snapshots\" }")
                 .withFallback(DEFAULTS);
@@ -73,7 +77,8 @@ class SettingsReviewTest {
 
         assertEquals(List.of(true), first.stream().map(Finding::isRefused).toList(), first.toString());
         assertTrue(first.getFirst().text().contains("Did you mean " + meant + "?"), first.toString());
-        assertEquals(List.of(false), withData.stream().map(Finding::isRefused).toList(), withData.toString());
+        assertEquals(List.of(true), withData.stream().map(Finding::isRefused).toList(), withData.toString());
+        assertTrue(withData.getFirst().text().contains("The data of this node is in " + folder), withData.toString());
     }
 
     @ParameterizedTest
@@ -83,7 +88,67 @@ class SettingsReviewTest {
                     uitto.give-up-after = 30 s                      | Did you mean uitto.proxy.give-up-after?
                     uitto.proxy { GIVE_UP_AFTER = 30 s }            | Did you mean uitto.proxy.give-up-after?
                     uitto.contact-point = ["a:1"]                   | Did you mean uitto.contact-points?
-                    uitto.billing { colour = red, retries = 3 }     | no such setting, so it is ignored
+                    uitto.backups.location = "/backups"             | Did you mean uitto.backup.location?
+                    uitto.event-loop.max-core = 2                   | Did you mean uitto.event-loop.max-cores?
+                    uitto.billing { colour = red, retries = 3 }     | Remove it, or use one of address,
+                    uitto.backup.place = x                          | location,
+                    """)
+    void refusesAnUnknownSetting(String settings, String text) {
+        assertRefused(text, findings(settings));
+    }
+
+    @Test
+    void refusesADeletedSetting() {
+        String path = "uitto.idempotency.max-command-bytes";
+        Config defaults = DEFAULTS.withoutPath(path);
+
+        assertRefused(
+                "Remove the line",
+                SettingsReview.of(ConfigFactory.parseString(path + " = 1 KiB").withFallback(defaults), defaults));
+    }
+
+    @Test
+    void checksTheNamesOfAServersSettings() {
+        Config defaults = ConfigFactory.parseString("uitto-redis { password = \"\", addresses {} }")
+                .withFallback(DEFAULTS);
+        Config settings = ConfigFactory.parseString("uitto-redis { pasword = x, addresses.a = \"127.0.0.1:1\" }");
+
+        assertRefused(
+                "Did you mean uitto-redis.password?", SettingsReview.of(settings.withFallback(defaults), defaults));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+                    uitto.backups.location | Did you mean uitto.backup.location?
+                    uitto.backup.place     | Remove it
+                    uitto.test.logs        |
+                    uitto.pictures         |
+                    """)
+    void refusesASystemPropertyThatResemblesASetting(String name, @Nullable String text) {
+        Properties properties = new Properties();
+        properties.setProperty(name, "x");
+        Config settings = ConfigFactory.parseProperties(
+                properties,
+                ConfigParseOptions.defaults()
+                        .setOriginDescription(
+                                ConfigFactory.systemProperties().origin().description()));
+
+        List<Finding> findings = SettingsReview.of(settings.withFallback(DEFAULTS), DEFAULTS);
+
+        if (text == null) {
+            assertEquals(List.of(), findings);
+        } else {
+            assertRefused(text, findings);
+        }
+    }
+
+    private static void assertRefused(String text, List<Finding> findings) {
+        assertEquals(List.of(true), findings.stream().map(Finding::isRefused).toList(), findings.toString());
+        assertTrue(findings.getFirst().text().contains(text), findings.toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
                     uitto.raft.max-append-bytes = 192 B             | "192 B" is the default, 192 KiB, with another unit
                     uitto.raft.resend-interval = 500s               | "500s" is the default, 500 ms, with another unit
                     """)
@@ -113,10 +178,7 @@ class SettingsReviewTest {
                     uitto.journal.directory = [a]                   | one value is needed
                     """)
     void refusesAnImplausibleValueWithASuggestion(String settings, String text) {
-        List<Finding> findings = findings(settings);
-
-        assertEquals(List.of(true), findings.stream().map(Finding::isRefused).toList(), findings.toString());
-        assertTrue(findings.getFirst().text().contains(text), findings.toString());
+        assertRefused(text, findings(settings));
     }
 
     @ParameterizedTest

@@ -2,6 +2,7 @@ package org.uitto.settings;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
@@ -20,7 +21,7 @@ import java.util.TreeSet;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.text.internal.NameSuggester;
 
-/** Validates all settings under {@code uitto} against their defaults. */
+/** Validates all settings under {@code uitto} against their defaults, and the names under roots such as {@code uitto-web}. */
 @InternalApi
 public final class SettingsReview {
     private static final String ROOT = "uitto";
@@ -34,7 +35,11 @@ public final class SettingsReview {
             "uitto.kryo.registrations",
             "uitto.kryo.former-ids",
             "uitto.kryo.registrars",
-            "uitto.event-loop",
+            "uitto.event-loop.raft",
+            "uitto.event-loop.handlers",
+            "uitto.event-loop.selector",
+            "uitto.event-loop.connections",
+            "uitto.event-loop.remoting",
             "uitto.proxy.mailbox",
             "uitto.journal.event-adapters",
             "uitto.journal.event-adapter-bindings");
@@ -49,11 +54,12 @@ public final class SettingsReview {
     private static final Set<String> APPLICATION_BLOCK_KEYS =
             Set.of("class", "lease-class", "type", "executor", "mailbox-type");
 
-    /**
-     * The settings that determine where data is stored, each with the setting of the folder that is used if it is
-     * misspelled.
-     */
-    private static final Map<String, String> DATA_LOCATION_SETTINGS = Map.of(
+    /** The settings of earlier releases that no longer exist, each with the reason. */
+    private static final Map<String, String> DELETED =
+            Map.of("uitto.idempotency.max-command-bytes", "a key stores only a hash of its command");
+
+    /** The settings that determine where data is stored, each with the setting of the folder that is used without it. */
+    private static final Map<String, String> DATA_LOCATIONS = Map.of(
             "uitto.data-directory", "uitto.journal.directory",
             "uitto.journal.directory", "uitto.journal.directory",
             "uitto.snapshot-store.directory", "uitto.snapshot-store.directory",
@@ -65,12 +71,10 @@ public final class SettingsReview {
 
     private final Config settings;
     private final Config defaults;
-    private final boolean isStrict;
     private final Set<String> known = new TreeSet<>();
     private final List<Finding> findings = new ArrayList<>();
 
-    private SettingsReview(Config settings, Config defaults, boolean isStrict) {
-        this.isStrict = isStrict;
+    private SettingsReview(Config settings, Config defaults) {
         this.settings = settings;
         this.defaults = defaults;
     }
@@ -81,18 +85,32 @@ public final class SettingsReview {
      * @param defaults the merged {@code reference.conf} files, which define the known names
      */
     public static List<Finding> of(Config settings, Config defaults) {
-        return new SettingsReview(settings, defaults, false).run();
+        return new SettingsReview(settings, defaults).run();
     }
 
-    /** Like {@link #of}, but every unknown setting is an error. Existing configurations may have some, so only new sources can use it. */
-    public static List<Finding> strictlyOf(Config settings, Config defaults) {
-        return new SettingsReview(settings, defaults, true).run();
+    /** Returns the merged {@code reference.conf} files. Unlike {@code defaultReference}, it has no system property as a known setting. */
+    public static Config defaults(ClassLoader loader) {
+        Config system = ConfigFactory.systemProperties();
+        for (String root : system.root().keySet()) {
+            if (root.startsWith(ROOT) || root.equals("pekko")) {
+                system = system.withoutPath(ConfigUtil.joinPath(root));
+            }
+        }
+        return ConfigFactory.defaultReferenceUnresolved(loader)
+                .withFallback(system)
+                .resolve();
     }
 
     private List<Finding> run() {
-        ConfigObject defaultValue = defaults.getObject(ROOT);
-        collectKnownPaths(ROOT, defaultValue);
-        block(ROOT, settings.getObject(ROOT), defaultValue);
+        defaults.root().forEach((root, value) -> {
+            if ((root.equals(ROOT) || root.startsWith(ROOT + "-"))
+                    && value instanceof ConfigObject defaultBlock
+                    && settings.root().get(root) instanceof ConfigObject block) {
+                known.clear();
+                collectKnownPaths(root, defaultBlock);
+                block(root, block, defaultBlock);
+            }
+        });
         if (settings.hasPath(H2_FILE)) {
             String file = settings.getString(H2_FILE);
             FolderName.quotes(H2_FILE, file)
@@ -126,27 +144,32 @@ public final class SettingsReview {
             ConfigValue defaultValue = defaultBlock.get(entry.getKey());
             boolean isLeftOpen = value.valueType() == ConfigValueType.NULL || OPEN_BLOCKS.contains(inner);
             if (!isLeftOpen && (!value.equals(defaultValue) || mayNameFolder(inner, value))) {
-                setting(inner, value, Optional.ofNullable(defaultValue), isPekkoSetting(path, entry.getKey()));
+                if (defaultValue != null) {
+                    setting(inner, value, defaultValue);
+                } else if (!isPekkoSetting(path, entry.getKey())) {
+                    reportUnknown(inner, value, defaultBlock);
+                }
             }
         }
     }
 
-    /** The defaults include system properties and environment variables, so a folder is checked even if it equals its default. */
+    /** The defaults may include environment variables, so a folder is checked even if it equals its default. */
     private static boolean mayNameFolder(String path, ConfigValue value) {
         return value instanceof ConfigObject
                 || ((path.endsWith("directory") || LOCATIONS.contains(path)) && !"".equals(value.unwrapped()));
     }
 
-    private void setting(String path, ConfigValue value, Optional<ConfigValue> defaultValue, boolean isPekkoSetting) {
-        if (defaultValue.isEmpty()) {
-            if (!isPekkoSetting) {
-                reportUnknown(path, value);
+    private void setting(String path, ConfigValue value, ConfigValue defaultValue) {
+        boolean isOfLibrary = path.startsWith(ROOT + "."); // A server validates its own values.
+        if (!(defaultValue instanceof ConfigObject defaultBlock)) {
+            if (isOfLibrary) {
+                value(path, value, defaultValue);
             }
-        } else if (!(defaultValue.get() instanceof ConfigObject defaultBlock)) {
-            value(path, value, defaultValue.get());
         } else if (value instanceof ConfigObject block) {
-            block(path, block, defaultBlock);
-        } else {
+            if (isOfLibrary || !(defaultBlock.isEmpty() || isApplicationBlock(defaultBlock))) {
+                block(path, block, defaultBlock);
+            }
+        } else if (isOfLibrary) {
             findings.add(Finding.refused(
                     path,
                     "it is a block of settings, not a value. Write " + path + " { ... }; its keys are "
@@ -208,25 +231,41 @@ public final class SettingsReview {
         return "\"" + value.unwrapped() + "\"";
     }
 
-    private void reportUnknown(String path, ConfigValue value) {
-        if (value instanceof ConfigObject object && !Collections.disjoint(object.keySet(), APPLICATION_BLOCK_KEYS)) {
+    private static boolean isApplicationBlock(ConfigValue value) {
+        return value instanceof ConfigObject block && !Collections.disjoint(block.keySet(), APPLICATION_BLOCK_KEYS);
+    }
+
+    /** @param siblings the defaults of the enclosing block */
+    private void reportUnknown(String path, ConfigValue value, ConfigObject siblings) {
+        if (isApplicationBlock(value)) {
             return;
         }
         int before = findings.size();
-        reportMisspelled(path, value);
-        if (findings.size() == before) {
-            findings.add(
-                    isStrict
-                            ? Finding.refused(path, "Uitto has no such setting. See docs/reference/configuration.md.")
-                            : Finding.warning(path, "Uitto has no such setting, so it is ignored."));
+        reportRecognized(path, value);
+        // As under Spring: all code in a process shares the system properties, so one that resembles no setting may be
+        // meant for other code.
+        boolean mayBeForeign = path.lastIndexOf('.') == ROOT.length()
+                && value.origin().description().equals("system properties");
+        if (findings.size() == before && !mayBeForeign) {
+            findings.add(Finding.refused(
+                    path,
+                    "there is no such setting in the modules on the class path. Remove it, or use one of "
+                            + String.join(", ", new TreeSet<>(siblings.keySet()))
+                            + "; see docs/reference/configuration.md."));
         }
     }
 
-    private void reportMisspelled(String path, ConfigValue value) {
-        if (value instanceof ConfigObject object) {
-            object.forEach((name, inner) -> reportMisspelled(inner(path, name), inner));
+    /** Reports the settings at or below {@code path} that were deleted, or that resemble a known one. */
+    private void reportRecognized(String path, ConfigValue value) {
+        if (DELETED.containsKey(path)) {
+            findings.add(Finding.refused(
+                    path, "this setting no longer exists, because " + DELETED.get(path) + ". Remove the line."));
+        } else if (value instanceof ConfigObject object) {
+            object.forEach((name, inner) -> reportRecognized(inner(path, name), inner));
         } else {
-            suggestion(path, value).ifPresent(suggestion -> findings.add(misspelled(path, suggestion)));
+            suggestion(path, value)
+                    .ifPresent(nearest -> findings.add(Finding.refused(
+                            path, "there is no such setting. Did you mean " + nearest + "?" + dataInUse(nearest))));
         }
     }
 
@@ -237,28 +276,13 @@ public final class SettingsReview {
         return isFolder ? Optional.of(folder) : NameSuggester.suggestSetting(path, known);
     }
 
-    private Finding misspelled(String path, String suggestion) {
-        if (isStrict) {
-            return Finding.refused(path, "there is no such setting. Did you mean " + suggestion + "?");
-        }
-        String text = "there is no such setting, so it is ignored. Did you mean " + suggestion + "?";
-        String folder = DATA_LOCATION_SETTINGS.get(suggestion);
-        if (folder == null
-                || !isDefault(suggestion)
-                || (suggestion.equals("uitto.data-directory") && !isDefault(folder))) {
-            return Finding.warning(path, text);
-        }
-        String used = settings.getString(folder);
-        return hasData(used)
-                ? Finding.warning(
-                        path,
-                        text + " The data of this node is in " + used
-                                + ": remove this line, or stop the node, move the data and correct the line.")
-                : Finding.refused(path, text + " Without it the data would go to " + used + ".");
-    }
-
-    private boolean isDefault(String path) {
-        return settings.getValue(path).equals(defaults.getValue(path));
+    /** An earlier release has ignored the line, so correcting it alone would leave the node's data behind. */
+    private String dataInUse(String nearest) {
+        String folder = DATA_LOCATIONS.get(nearest);
+        return folder != null && hasData(settings.getString(folder))
+                ? " The data of this node is in " + settings.getString(folder)
+                        + ": remove this line, or move the data and correct the line."
+                : "";
     }
 
     private static boolean hasData(String folder) {

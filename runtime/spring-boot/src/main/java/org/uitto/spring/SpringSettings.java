@@ -57,10 +57,7 @@ final class SpringSettings {
      */
     static Config read(ConfigurableEnvironment environment, ClassLoader loader) {
         SettingException.checkLineEnds(ConfigFactory.empty(), loader);
-        // Not defaultReference, in which system properties would count as known settings.
-        Config system = ConfigFactory.systemProperties().withoutPath("uitto").withoutPath("pekko");
-        Config reference = ConfigFactory.defaultReferenceUnresolved(loader);
-        Config defaults = reference.withFallback(system).resolve();
+        Config defaults = SettingsReview.defaults(loader);
         SettingTree tree = new SettingTree("", defaults.root());
         var sources = new ArrayList<>(environment.getPropertySources().stream().toList());
         Collections.reverse(sources); // The source with the highest precedence is applied last.
@@ -71,7 +68,7 @@ final class SpringSettings {
         }
         Config own = ((ConfigObject) tree.toValue(environment)).toConfig();
         Config all = own.withFallback(defaults);
-        for (Finding finding : SettingsReview.strictlyOf(all, defaults)) {
+        for (Finding finding : SettingsReview.of(all, defaults)) {
             if (finding.isRefused()) {
                 throw SettingException.at(all, finding.path(), finding.text());
             }

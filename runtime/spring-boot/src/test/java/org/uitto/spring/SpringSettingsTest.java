@@ -174,7 +174,7 @@ class SpringSettingsTest {
             value = {
                 "uitto.data-directroy=x | Did you mean uitto.data-directory?",
                 "uitto.rft.lease-reads=on | Did you mean uitto.raft.lease-reads?",
-                "uitto.colour=red | uitto.colour (Byte array resource [application.properties] - 1:14): Uitto has no such",
+                "uitto.colour=red | uitto.colour (Byte array resource [application.properties] - 1:14): there is no such setting",
                 "uitto.raft=on | it is a block of settings",
                 "uitto.node.id=a | one value is needed here",
                 "uitto.proxy.give-up-after=soon | is not a duration",

@@ -28,7 +28,7 @@ class DeferredErasureSimulationTest {
     private static final int STEPS = 40;
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("uitto.erasure.seeds", 6));
+        return LongStream.rangeClosed(1, Long.getLong("uitto.simulation.erasure-seeds", 6));
     }
 
     @ParameterizedTest

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.internal.testing.Seeds;
 
-/** Runs the {@link ErasureSimulation}. {@code -Duitto.erasure.seeds} sets the number of seeds of the longer test. */
+/** Runs the {@link ErasureSimulation}. {@code -Duitto.simulation.erasure-seeds} sets the number of seeds of the longer test. */
 class ErasureSimulationTest {
     private static void run(long firstSeed, long count) {
         assertAll(LongStream.range(firstSeed, firstSeed + count)
@@ -23,6 +23,6 @@ class ErasureSimulationTest {
     @Test
     @Tag("thorough")
     void erasureSurvivesCrashesWithMoreSeeds() {
-        run(4, Long.getLong("uitto.erasure.seeds", 20));
+        run(4, Long.getLong("uitto.simulation.erasure-seeds", 20));
     }
 }

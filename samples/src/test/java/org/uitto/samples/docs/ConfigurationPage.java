@@ -30,8 +30,8 @@ final class ConfigurationPage {
                 [Redis server](../../samples/redis/src/main/resources/reference.conf) have their own. An invalid value fails the startup with an
                 error that names the file, the line and the valid values.
 
-            - **Unknown settings** under `uitto` are ignored, with a warning that suggests the closest name. If the name looks like a misspelled
-              setting for a data directory, startup fails. It succeeds only if the directory that the node falls back to already contains data.
+            - **Unknown settings** under `uitto` stop the start, and the error names the nearest one. That includes a system property that resembles a setting, and
+              the servers' settings. A block for your own plugin or dispatcher is accepted.
             - **Sizes and durations** should have a unit, such as `32 MiB` or `30 s`. A bare number means bytes or milliseconds, and is rejected
               if it is far from the default.
             - **Paths** are used literally: `~` and a quoted `$HOME` are not expanded. Such a path, or one with control characters, is probably a mistake

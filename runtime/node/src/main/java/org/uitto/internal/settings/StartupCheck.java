@@ -1,7 +1,6 @@
 package org.uitto.internal.settings;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -53,7 +52,7 @@ public final class StartupCheck {
         UittoSettings.duration(config, GroupKeys.EXPIRY_SETTING);
         UittoSettings.checkSize(config, GroupKeys.COMMAND_SIZE_SETTING, GroupKeys.MAX_COMMAND_BYTES);
         UittoSettings.duration(config, "uitto.metrics.interval");
-        Config defaults = ConfigFactory.defaultReference(system.dynamicAccess().classLoader());
+        Config defaults = SettingsReview.defaults(system.dynamicAccess().classLoader());
         List<Finding> findings = new ArrayList<>(SettingsReview.of(config, defaults));
         findings.addAll(TlsReview.of(Adapter.toClassic(system)));
         MessageSizes.review(config).ifPresent(findings::add);

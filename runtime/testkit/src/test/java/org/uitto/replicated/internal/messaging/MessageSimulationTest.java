@@ -28,7 +28,7 @@ import org.uitto.testkit.internal.cluster.SimulatedCluster;
 
 /**
  * Checks that each peer has received exactly what each other one has sent it, in order, after crashes, partitions, restarts of all nodes,
- * splits, moves, stashes and failing handlers. {@code -Duitto.messages.seeds} and {@code -Duitto.messages.first-seed} choose the seeds.
+ * splits, moves, stashes and failing handlers. {@code -Duitto.simulation.message-seeds} and {@code -Duitto.simulation.first-seed} choose the seeds.
  */
 class MessageSimulationTest {
     private static final SimulationConfig CONFIG =
@@ -47,7 +47,7 @@ class MessageSimulationTest {
     @Test
     @Tag("thorough")
     void deliversExactlyOnceAndInOrder() {
-        run(Long.getLong("uitto.messages.first-seed", 1), Long.getLong("uitto.messages.seeds", 12));
+        run(Long.getLong("uitto.simulation.first-seed", 1), Long.getLong("uitto.simulation.message-seeds", 12));
     }
 
     private static void run(long firstSeed, long count) {

@@ -188,23 +188,28 @@ final class ProtocolEventPublisher implements LocalReplicaRunner.Listener {
     }
 
     private static long index(PeerMessage message) {
-        if (message instanceof AppendEntries request) {
-            return request.lastIndex();
-        } else if (message instanceof AppendEntriesReply reply) {
-            return index(reply.outcome());
-        } else if (message instanceof InstallSnapshot offer) {
-            return offer.snapshot().position().index();
-        }
-        return message instanceof Heartbeat heartbeat ? heartbeat.commitIndex() : 0;
+        return switch (message) {
+            case AppendEntries request -> request.lastIndex();
+            case AppendEntriesReply reply -> index(reply.outcome());
+            case InstallSnapshot offer -> offer.snapshot().position().index();
+            case Heartbeat heartbeat -> heartbeat.commitIndex();
+            case PeerMessage.RequestPreVote _,
+                    PeerMessage.RequestPreVoteReply _,
+                    PeerMessage.RequestVote _,
+                    PeerMessage.RequestVoteReply _,
+                    PeerMessage.HeartbeatReply _,
+                    PeerMessage.TimeoutNow _,
+                    PeerMessage.Hello _,
+                    PeerMessage.HelloReply _ -> 0;
+        };
     }
 
     private static long index(AppendOutcome outcome) {
-        if (outcome instanceof Matched matched) {
-            return matched.matchIndex();
-        } else if (outcome instanceof Stored stored) {
-            return stored.lastIndex();
-        }
-        return outcome instanceof Conflict conflict ? conflict.hint().index() : 0;
+        return switch (outcome) {
+            case Matched matched -> matched.matchIndex();
+            case Stored stored -> stored.lastIndex();
+            case Conflict conflict -> conflict.hint().index();
+        };
     }
 
     private static boolean isRefusal(PeerMessage message) {

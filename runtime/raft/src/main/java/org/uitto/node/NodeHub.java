@@ -263,24 +263,28 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
 
     @Override
     public Receive<Message> createReceive() {
-        return newReceiveBuilder()
-                .onMessage(Hosted.class, this::onHosted)
-                .onMessage(Outgoing.class, this::onOutgoing)
-                .onMessage(Merged.class, this::onMerged)
-                .onMessage(Quiesces.class, this::onQuiesces)
-                .onMessage(PingAbsent.class, this::onPingAbsent)
-                .onMessage(Discover.class, this::onDiscover)
-                .onMessage(Wakes.class, this::onWakes)
-                .onMessage(QuiescentGroups.class, this::onQuiescentGroups)
-                .onMessage(StillQuiescent.class, this::onStillQuiescent)
-                .onMessage(QuiescentGroupsHeard.class, this::onQuiescentGroupsHeard)
-                .onMessageEquals(QuiescenceTick.INSTANCE, this::onQuiescenceTick)
-                .onMessage(ClockMessage.class, message -> onClocks(() -> clocks.onMessage(message)))
-                .onMessageEquals(ClockTick.INSTANCE, () -> onClocks(clocks::onTick))
-                .onMessage(RaftTerminated.class, this::onRaftTerminated)
-                .onMessage(Crashed.class, this::onCrashed)
-                .onMessageEquals(Flush.INSTANCE, this::onFlush)
-                .build();
+        return newReceiveBuilder().onAnyMessage(this::onMessage).build();
+    }
+
+    private Behavior<Message> onMessage(Message message) {
+        return switch (message) {
+            case Outgoing outgoing -> onOutgoing(outgoing);
+            case Merged merged -> onMerged(merged);
+            case Flush _ -> onFlush();
+            case Hosted hosted -> onHosted(hosted);
+            case Quiesces quiesces -> onQuiesces(quiesces);
+            case PingAbsent request -> onPingAbsent(request);
+            case Discover request -> onDiscover(request);
+            case Wakes wakes -> onWakes(wakes);
+            case QuiescentGroups list -> onQuiescentGroups(list);
+            case StillQuiescent notice -> onStillQuiescent(notice);
+            case QuiescentGroupsHeard reply -> onQuiescentGroupsHeard(reply);
+            case QuiescenceTick _ -> onQuiescenceTick();
+            case ClockMessage clock -> onClocks(() -> clocks.onMessage(clock));
+            case ClockTick _ -> onClocks(clocks::onTick);
+            case RaftTerminated terminated -> onRaftTerminated(terminated);
+            case Crashed crashed -> onCrashed(crashed);
+        };
     }
 
     private Behavior<Message> onOutgoing(Outgoing outgoing) {

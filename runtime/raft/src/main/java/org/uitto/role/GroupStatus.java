@@ -68,14 +68,13 @@ public record GroupStatus(
          */
         @InternalApi
         public static Role of(RoleState state) {
-            if (state instanceof RoleState.Follower) {
-                return FOLLOWER;
-            } else if (state instanceof RoleState.Newcomer) {
-                return NEWCOMER;
-            } else if (state instanceof RoleState.PreCandidate) {
-                return PRE_CANDIDATE;
-            }
-            return state instanceof RoleState.Candidate ? CANDIDATE : LEADER;
+            return switch (state) {
+                case RoleState.Follower _ -> FOLLOWER;
+                case RoleState.Newcomer _ -> NEWCOMER;
+                case RoleState.PreCandidate _ -> PRE_CANDIDATE;
+                case RoleState.Candidate _ -> CANDIDATE;
+                case RoleState.Leader _ -> LEADER;
+            };
         }
     }
 

@@ -6,7 +6,6 @@ import com.esotericsoftware.kryo.io.Output;
 import org.uitto.core.PeerMessage;
 import org.uitto.core.PeerMessage.AppendEntries;
 import org.uitto.core.PeerMessage.AppendEntriesReply;
-import org.uitto.core.PeerMessage.AppendOutcome;
 import org.uitto.core.PeerMessage.Conflict;
 import org.uitto.core.PeerMessage.Heartbeat;
 import org.uitto.core.PeerMessage.HeartbeatReply;
@@ -140,17 +139,20 @@ final class PeerMessageCodec {
 
         @Override
         public Void onAppendEntriesReply(AppendEntriesReply reply) {
-            AppendOutcome outcome = reply.outcome();
-            if (outcome instanceof Matched matched) {
-                writeHeader(APPEND_ENTRIES_MATCHED, reply);
-                output.writeVarLong(matched.matchIndex(), true);
-            } else if (outcome instanceof Stored stored) {
-                writeHeader(APPEND_ENTRIES_STORED, reply);
-                output.writeVarLong(stored.lastIndex(), true);
-            } else if (outcome instanceof Conflict conflict) {
-                writeHeader(APPEND_ENTRIES_CONFLICT, reply);
-                output.writeVarLong(conflict.prevIndex(), true);
-                LogLayout.writePosition(output, conflict.hint());
+            switch (reply.outcome()) {
+                case Matched matched -> {
+                    writeHeader(APPEND_ENTRIES_MATCHED, reply);
+                    output.writeVarLong(matched.matchIndex(), true);
+                }
+                case Stored stored -> {
+                    writeHeader(APPEND_ENTRIES_STORED, reply);
+                    output.writeVarLong(stored.lastIndex(), true);
+                }
+                case Conflict conflict -> {
+                    writeHeader(APPEND_ENTRIES_CONFLICT, reply);
+                    output.writeVarLong(conflict.prevIndex(), true);
+                    LogLayout.writePosition(output, conflict.hint());
+                }
             }
             return done();
         }

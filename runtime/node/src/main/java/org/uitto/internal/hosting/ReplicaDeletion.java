@@ -80,12 +80,12 @@ final class ReplicaDeletion {
     }
 
     private Behavior<ReplicaInput> onMessage(ReplicaInput message) {
-        if (message instanceof RunTask step) {
-            step.task().run();
-        } else if (message instanceof ReplicaInput.GetReplicaStatus request) {
-            request.reply(status());
-        } else if (message instanceof ReplicaInput.RequestTransfer request) {
-            request.replyTo().tell(new TransferOutcome(TransferOutcome.Result.NOT_LEADER, Optional.empty()));
+        switch (message) {
+            case RunTask step -> step.task().run();
+            case ReplicaInput.GetReplicaStatus request -> request.reply(status());
+            case ReplicaInput.RequestTransfer request ->
+                request.replyTo().tell(new TransferOutcome(TransferOutcome.Result.NOT_LEADER, Optional.empty()));
+            default -> {} // A replica that is being deleted serves nothing else.
         }
         return message instanceof ReplicaInput.StopReplica ? Behaviors.stopped() : Behaviors.same();
     }

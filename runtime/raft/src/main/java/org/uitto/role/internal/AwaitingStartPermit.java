@@ -39,31 +39,29 @@ final class AwaitingStartPermit extends AbstractBehavior<RaftInput> {
 
     @Override
     public Receive<RaftInput> createReceive() {
-        return newReceiveBuilder()
-                .onMessage(StartPermit.class, this::begin)
-                .onMessage(PeerEnvelope.class, _ -> {
-                    if (!isContacted) {
-                        isContacted = true;
-                        permitter.tell(
-                                new StartPermitter.PeerContacted(getContext().getSelf()));
-                    }
-                    return this;
-                })
-                .onMessage(GetStatus.class, request -> {
-                    request.replyTo()
-                            .tell(StatusReport.withoutLog(setup, GroupStatus.Role.RECOVERING, Optional.empty()));
-                    return this;
-                })
-                .onMessage(TransferLeadership.class, request -> {
-                    request.onReply().accept(TransferReply.NOT_LEADER);
-                    return this;
-                })
-                .onMessage(ChangeMembers.class, request -> {
-                    request.onReply().accept(new ChangeReply.NotLeader());
-                    return this;
-                })
-                .onAnyMessage(_ -> this)
-                .build();
+        return newReceiveBuilder().onAnyMessage(this::onInput).build();
+    }
+
+    private Behavior<RaftInput> onInput(RaftInput input) {
+        Behavior<RaftInput> next = this;
+        switch (input) {
+            case StartPermit permit -> next = begin(permit);
+            case PeerEnvelope _ -> {
+                if (!isContacted) {
+                    isContacted = true;
+                    permitter.tell(new StartPermitter.PeerContacted(getContext().getSelf()));
+                }
+            }
+            case GetStatus request ->
+                request.replyTo().tell(StatusReport.withoutLog(setup, GroupStatus.Role.RECOVERING, Optional.empty()));
+            case TransferLeadership request -> request.onReply().accept(TransferReply.NOT_LEADER);
+            case ChangeMembers request -> request.onReply().accept(new ChangeReply.NotLeader());
+            case RaftInput.ForRole _,
+                    RaftInput.RequestReadIndex _,
+                    RaftInput.LogChanged _,
+                    RaftInput.SnapshotChanged _ -> {}
+        }
+        return next;
     }
 
     private Behavior<RaftInput> begin(StartPermit permit) {

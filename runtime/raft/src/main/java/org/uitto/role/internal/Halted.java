@@ -17,24 +17,19 @@ final class Halted {
     private Halted() {}
 
     static Behavior<RaftInput> behavior(GroupStatus status) {
-        return Behaviors.receive(RaftInput.class)
-                .onMessage(GetStatus.class, request -> {
-                    request.replyTo().tell(status);
-                    return Behaviors.same();
-                })
-                .onMessage(TransferLeadership.class, request -> {
-                    request.onReply().accept(TransferReply.NOT_LEADER);
-                    return Behaviors.same();
-                })
-                .onMessage(ChangeMembers.class, request -> {
-                    request.onReply().accept(new ChangeReply.NotLeader());
-                    return Behaviors.same();
-                })
-                .onMessage(RaftInput.RequestReadIndex.class, request -> {
-                    request.onReply().accept(0);
-                    return Behaviors.same();
-                })
-                .onAnyMessage(_ -> Behaviors.same())
-                .build();
+        return Behaviors.receiveMessage(input -> {
+            switch (input) {
+                case GetStatus request -> request.replyTo().tell(status);
+                case TransferLeadership request -> request.onReply().accept(TransferReply.NOT_LEADER);
+                case ChangeMembers request -> request.onReply().accept(new ChangeReply.NotLeader());
+                case RaftInput.RequestReadIndex request -> request.onReply().accept(0);
+                case RaftInput.ForRole _,
+                        RaftInput.PeerEnvelope _,
+                        RaftInput.LogChanged _,
+                        RaftInput.SnapshotChanged _,
+                        RaftInput.StartPermit _ -> {}
+            }
+            return Behaviors.same();
+        });
     }
 }

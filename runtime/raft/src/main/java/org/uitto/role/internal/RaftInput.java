@@ -27,6 +27,9 @@ import org.uitto.role.GroupStatus;
 
 /** The protocol of a replica's Raft actor. */
 public sealed interface RaftInput extends NoSerializationVerificationNeeded {
+    /** An input that only a role handles. A replica ignores it while it starts, and after it has halted. */
+    sealed interface ForRole extends RaftInput {}
+
     /**
      * A peer message with its routing data.
      *
@@ -42,10 +45,10 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
      * The machine of a peer reports that its process is gone. The report may be false, so handling it must be harmless
      * if the peer is alive.
      */
-    record PeerCrashed(NodeId peer) implements RaftInput {}
+    record PeerCrashed(NodeId peer) implements ForRole {}
 
     /** The leader is alive and quiescent. Repeated until this replica is known to be quiescent too. */
-    record LeaderQuiescent(Quiescent leader) implements RaftInput {}
+    record LeaderQuiescent(Quiescent leader) implements ForRole {}
 
     /** A notice from the log store. */
     record LogChanged(LogNotice notice) implements RaftInput {}
@@ -55,7 +58,7 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
      *
      * @param term the term in which the proposer believes this node to be the leader
      */
-    record Propose(long term, Payloads payloads) implements RaftInput {}
+    record Propose(long term, Payloads payloads) implements ForRole {}
 
     /**
      * Asks a follower to get a read index from the leader of {@code term}, without a round of heartbeats. There is no reply if a message is lost.
@@ -70,7 +73,7 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
      *
      * @param ticket returned in {@link StateMachineNotification.ReadsReady}
      */
-    record ConfirmReads(long term, long ticket, boolean byLease) implements RaftInput {
+    record ConfirmReads(long term, long ticket, boolean byLease) implements ForRole {
         /** Requests a confirmation by a quorum, not by a lease. */
         public ConfirmReads(long term, long ticket) {
             this(term, ticket, false);
@@ -94,7 +97,7 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
      * Acknowledges {@link StateMachineNotification.TransferBegun}: nothing more is proposed in {@code term} until
      * {@link StateMachineNotification.TransferAbandoned}.
      */
-    record ProposalsHeld(long term) implements RaftInput {}
+    record ProposalsHeld(long term) implements ForRole {}
 
     /** The reply to {@link TransferLeadership}. */
     enum TransferReply {
@@ -147,10 +150,10 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
      *
      * @param generation that of the {@link StateMachineNotification.SnapshotRestored} from which the state descends; 0 without any
      */
-    record SnapshotTaken(long index, SnapshotDraft draft, int generation) implements RaftInput {}
+    record SnapshotTaken(long index, SnapshotDraft draft, int generation) implements ForRole {}
 
     /** Requests the description of the current snapshot. The reply is {@link StateMachineNotification.SnapshotInUse}. */
-    record GetSnapshot() implements RaftInput {}
+    record GetSnapshot() implements ForRole {}
 
     /**
      * Requests that this node's diverged state be replaced with {@code snapshot} and the entries after it. The reply,
@@ -158,14 +161,14 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
      *
      * @param source a node that has this snapshot
      */
-    record ReplaceState(SnapshotInfo snapshot, NodeId source) implements RaftInput {}
+    record ReplaceState(SnapshotInfo snapshot, NodeId source) implements ForRole {}
 
     /**
      * The state machine has failed on this node, so the replica must halt.
      *
      * @param storageFailure the cause, if it is a failed disk operation, which may succeed after a restart
      */
-    record StateMachineFailed(String reason, Optional<Throwable> storageFailure) implements RaftInput {}
+    record StateMachineFailed(String reason, Optional<Throwable> storageFailure) implements ForRole {}
 
     /**
      * Compacts the log beyond what {@code uitto.snapshot.retained-log-bytes} would keep, and deletes the compacted
@@ -174,16 +177,16 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
      * @param minBase the index up to which entries must be removed; the current snapshot must cover it
      * @param maxBase the index up to which entries may be removed
      */
-    record PurgeLog(long minBase, long maxBase, CompletableFuture<Void> done) implements RaftInput {}
+    record PurgeLog(long minBase, long maxBase, CompletableFuture<Void> done) implements ForRole {}
 
     /** Shortens the log towards {@code keptBytes}. Runs {@code needsSnapshot} if the current snapshot covers none of its entries. */
-    record TrimLog(long keptBytes, Runnable needsSnapshot) implements RaftInput, DeadLetterSuppression {}
+    record TrimLog(long keptBytes, Runnable needsSnapshot) implements ForRole, DeadLetterSuppression {}
 
     /** Deletes the snapshot before the current one, which must cover {@code minIndex}. */
-    record PurgeSnapshots(long minIndex, CompletableFuture<Void> done) implements RaftInput {}
+    record PurgeSnapshots(long minIndex, CompletableFuture<Void> done) implements ForRole {}
 
     /** Requests the description of this node's log on disk. */
-    record GetStoredLog(CompletableFuture<StoredLog> found) implements RaftInput {}
+    record GetStoredLog(CompletableFuture<StoredLog> found) implements ForRole {}
 
     /**
      * The reply to {@link GetStoredLog}.
@@ -202,7 +205,7 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
      * @param lastIndex the last requested index, inclusive
      * @param maxBytes the size limit of the reply; a single entry may exceed it
      */
-    record GetEntries(long firstIndex, long lastIndex, long maxBytes, ActorRef<Entries> replyTo) implements RaftInput {}
+    record GetEntries(long firstIndex, long lastIndex, long maxBytes, ActorRef<Entries> replyTo) implements ForRole {}
 
     /**
      * The reply to {@link GetEntries}.
@@ -224,27 +227,27 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
     record StartPermit(BooleanSupplier areOthersWaiting) implements RaftInput {}
 
     /** Triggers the next notice to the nodes of other groups that have this group's name. */
-    enum ConflictTick implements RaftInput {
+    enum ConflictTick implements ForRole {
         INSTANCE
     }
 
     /** Triggers the next query of a node with an empty log whether its group exists elsewhere. */
-    enum BootstrapTick implements RaftInput {
+    enum BootstrapTick implements ForRole {
         INSTANCE
     }
 
     /** The election timeout may have expired. */
-    enum ElectionTimerFired implements RaftInput {
+    enum ElectionTimerFired implements ForRole {
         INSTANCE
     }
 
     /** Wakes a quiescent replica, because the other side has timed out or has a different view of the group. */
-    enum Wake implements RaftInput {
+    enum Wake implements ForRole {
         INSTANCE
     }
 
     /** Triggers the leader's heartbeats. */
-    enum HeartbeatTick implements RaftInput {
+    enum HeartbeatTick implements ForRole {
         INSTANCE
     }
 }

@@ -102,14 +102,19 @@ final class Recovering extends AbstractBehavior<RaftInput> {
 
     @Override
     public Receive<RaftInput> createReceive() {
-        return newReceiveBuilder()
-                .onMessage(LogChanged.class, this::onLog)
-                .onMessage(SnapshotChanged.class, this::onSnapshot)
-                .onMessage(GetStatus.class, this::onGetStatus)
-                .onMessage(TransferLeadership.class, this::onTransferLeadership)
-                .onMessage(ChangeMembers.class, this::onChangeMembers)
-                .onAnyMessage(_ -> this)
-                .build();
+        return newReceiveBuilder().onAnyMessage(this::onInput).build();
+    }
+
+    private Behavior<RaftInput> onInput(RaftInput input) {
+        return switch (input) {
+            case LogChanged changed -> onLog(changed);
+            case SnapshotChanged changed -> onSnapshot(changed);
+            case GetStatus request -> onGetStatus(request);
+            case TransferLeadership request -> onTransferLeadership(request);
+            case ChangeMembers request -> onChangeMembers(request);
+            case RaftInput.ForRole _, RaftInput.RequestReadIndex _, RaftInput.PeerEnvelope _, RaftInput.StartPermit _ ->
+                this;
+        };
     }
 
     private Behavior<RaftInput> onLog(LogChanged changed) {

@@ -5,6 +5,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.uitto.core.PeerMessage;
 import org.uitto.core.PeerMessage.Hello;
@@ -13,8 +14,10 @@ import org.uitto.core.Rules;
 import org.uitto.core.Transition;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.LogView;
+import org.uitto.log.store.LogNotice;
 import org.uitto.log.store.LogNotice.LogFailed;
 import org.uitto.log.store.LogNotice.Persisted;
+import org.uitto.log.store.SnapshotNotice;
 import org.uitto.log.store.SnapshotNotice.Fetched;
 import org.uitto.log.store.SnapshotNotice.NotSaved;
 import org.uitto.log.store.SnapshotNotice.Saved;
@@ -101,46 +104,39 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
 
     @Override
     public final Receive<RaftInput> createReceive() {
-        return newReceiveBuilder()
-                .onMessage(PeerEnvelope.class, this::onPeer)
-                .onMessage(LogChanged.class, this::onLog)
-                .onMessage(Propose.class, this::onPropose)
-                .onMessage(ConfirmReads.class, this::onConfirmReads)
-                .onMessage(RaftInput.RequestReadIndex.class, this::onRequestReadIndex)
-                .onMessage(
-                        LeaderQuiescent.class,
-                        quiescent -> decide(rules -> rules.onLeaderQuiescent(quiescent.leader())))
-                .onMessageEquals(Wake.INSTANCE, () -> decide(Rules::onWake))
-                .onMessage(PeerCrashed.class, this::onPeerCrashed)
-                .onMessage(
-                        SnapshotTaken.class,
-                        taken -> same(() -> node.snapshots().save(taken)))
-                .onMessage(SnapshotChanged.class, this::onSnapshot)
-                .onMessage(GetSnapshot.class, _ -> same(node.snapshots()::reportCurrent))
-                .onMessage(
-                        ReplaceState.class,
-                        request -> same(() -> node.snapshots().fetchState(request, state.leader())))
-                .onMessageEquals(ElectionTimerFired.INSTANCE, this::onElectionTimer)
-                .onMessageEquals(HeartbeatTick.INSTANCE, this::onHeartbeatTick)
-                .onMessageEquals(ConflictTick.INSTANCE, this::onConflictTick)
-                .onMessageEquals(BootstrapTick.INSTANCE, () -> same(node.bootstrapGuard()::tick))
-                .onMessage(StateMachineFailed.class, this::onStateMachineFailed)
-                .onMessage(ProposalsHeld.class, this::onProposalsHeld)
-                .onMessage(TransferLeadership.class, this::onTransferLeadership)
-                .onMessage(ChangeMembers.class, this::onChangeMembers)
-                .onMessage(GetStatus.class, this::onGetStatus)
-                .onMessage(RaftInput.TrimLog.class, this::onTrimLog)
-                .onMessage(
-                        RaftInput.PurgeLog.class,
-                        request -> same(() -> node.purge().purgeLog(request)))
-                .onMessage(
-                        RaftInput.PurgeSnapshots.class,
-                        request -> same(() -> node.purge().purgeSnapshots(request)))
-                .onMessage(
-                        RaftInput.GetStoredLog.class,
-                        request -> same(() -> node.purge().describe(request)))
-                .onMessage(GetEntries.class, request -> same(() -> node.replyWithEntries(request)))
-                .build();
+        return newReceiveBuilder().onAnyMessage(this::onInput).build();
+    }
+
+    private Behavior<RaftInput> onInput(RaftInput input) {
+        return switch (input) {
+            case PeerEnvelope envelope -> onPeer(envelope);
+            case LogChanged changed -> onLog(changed);
+            case Propose propose -> onPropose(propose);
+            case ConfirmReads confirm -> onConfirmReads(confirm);
+            case RaftInput.RequestReadIndex request -> onRequestReadIndex(request);
+            case LeaderQuiescent quiescent -> decide(rules -> rules.onLeaderQuiescent(quiescent.leader()));
+            case Wake _ -> decide(Rules::onWake);
+            case PeerCrashed crashed -> onPeerCrashed(crashed);
+            case SnapshotTaken taken -> same(() -> node.snapshots().save(taken));
+            case SnapshotChanged changed -> onSnapshot(changed);
+            case GetSnapshot _ -> same(node.snapshots()::reportCurrent);
+            case ReplaceState request -> same(() -> node.snapshots().fetchState(request, state.leader()));
+            case ElectionTimerFired _ -> onElectionTimer();
+            case HeartbeatTick _ -> onHeartbeatTick();
+            case ConflictTick _ -> onConflictTick();
+            case BootstrapTick _ -> same(node.bootstrapGuard()::tick);
+            case StateMachineFailed failed -> onStateMachineFailed(failed);
+            case ProposalsHeld held -> onProposalsHeld(held);
+            case TransferLeadership request -> onTransferLeadership(request);
+            case ChangeMembers request -> onChangeMembers(request);
+            case GetStatus request -> onGetStatus(request);
+            case RaftInput.TrimLog request -> onTrimLog(request);
+            case RaftInput.PurgeLog request -> same(() -> node.purge().purgeLog(request));
+            case RaftInput.PurgeSnapshots request -> same(() -> node.purge().purgeSnapshots(request));
+            case RaftInput.GetStoredLog request -> same(() -> node.purge().describe(request));
+            case GetEntries request -> same(() -> node.replyWithEntries(request));
+            case RaftInput.StartPermit _ -> Behaviors.unhandled(); // It precedes the first role.
+        };
     }
 
     /** Handles entries to replicate. */
@@ -258,42 +254,50 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
     }
 
     private Behavior<RaftInput> onLog(LogChanged changed) {
-        if (changed.notice() instanceof Persisted persisted) {
-            node.onDurable(persisted);
-            return decide(rules -> rules.onPersisted(persisted.last(), persisted.saved()));
-        }
-        if (changed.notice() instanceof LogFailed failed) {
-            Behavior<RaftInput> halted = node.halt(state, failed.reason(), failed.cause());
-            node.storageFailed(failed.cause());
-            return halted;
-        }
-        throw new IllegalStateException(
-                "Unexpected message from the log store after the replica has loaded its log at startup: "
-                        + changed.notice());
+        return switch (changed.notice()) {
+            case Persisted persisted -> {
+                node.onDurable(persisted);
+                yield decide(rules -> rules.onPersisted(persisted.last(), persisted.saved()));
+            }
+            case LogFailed failed -> {
+                Behavior<RaftInput> halted = node.halt(state, failed.reason(), failed.cause());
+                node.storageFailed(failed.cause());
+                yield halted;
+            }
+            case LogNotice.Recovered _ ->
+                throw new IllegalStateException(
+                        "Unexpected message from the log store after the replica has loaded its log at startup: "
+                                + changed.notice());
+        };
     }
 
     private Behavior<RaftInput> onSnapshot(SnapshotChanged changed) {
         SnapshotCoordinator snapshots = node.snapshots();
-        if (changed.notice() instanceof Saved saved) {
-            Behavior<RaftInput> next =
-                    decide(rules -> rules.onSnapshotSaved(saved.snapshot(), snapshots.maxBaseIndex()));
-            snapshots.complete(saved, node.whenDurable());
-            return next;
-        } else if (changed.notice() instanceof Fetched fetched) {
-            long commitIndex = state.commitIndex();
-            boolean replacesState = snapshots.isStateReplacement(fetched.snapshot());
-            Behavior<RaftInput> next = decide(rules -> replacesState
-                    ? rules.onStateFetched(fetched.snapshot())
-                    : rules.onSnapshotFetched(fetched.snapshot()));
-            snapshots.complete(fetched, commitIndex);
-            return next;
-        } else if (changed.notice() instanceof NotSaved notSaved) {
-            snapshots.complete(notSaved);
-            return this;
-        }
-        throw new IllegalStateException(
-                "Unexpected message from the snapshot store after the replica has loaded its log at startup: "
-                        + changed.notice());
+        return switch (changed.notice()) {
+            case Saved saved -> {
+                Behavior<RaftInput> next =
+                        decide(rules -> rules.onSnapshotSaved(saved.snapshot(), snapshots.maxBaseIndex()));
+                snapshots.complete(saved, node.whenDurable());
+                yield next;
+            }
+            case Fetched fetched -> {
+                long commitIndex = state.commitIndex();
+                boolean replacesState = snapshots.isStateReplacement(fetched.snapshot());
+                Behavior<RaftInput> next = decide(rules -> replacesState
+                        ? rules.onStateFetched(fetched.snapshot())
+                        : rules.onSnapshotFetched(fetched.snapshot()));
+                snapshots.complete(fetched, commitIndex);
+                yield next;
+            }
+            case NotSaved notSaved -> {
+                snapshots.complete(notSaved);
+                yield this;
+            }
+            case SnapshotNotice.Loaded _, SnapshotNotice.Unreadable _ ->
+                throw new IllegalStateException(
+                        "Unexpected message from the snapshot store after the replica has loaded its log at startup: "
+                                + changed.notice());
+        };
     }
 
     private Behavior<RaftInput> onTrimLog(RaftInput.TrimLog request) {

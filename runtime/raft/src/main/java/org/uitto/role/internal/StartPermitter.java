@@ -105,36 +105,40 @@ public final class StartPermitter extends AbstractBehavior<StartPermitter.Messag
 
     @Override
     public Receive<Message> createReceive() {
-        return newReceiveBuilder()
-                .onMessage(RequestPermit.class, request -> {
-                    getContext().watchWith(request.raft(), new StartFinished(request.raft()));
-                    queue.add(request.raft());
-                    waiting.put(request.raft().path().toString(), request.raft());
-                    return grantPermits();
-                })
-                .onMessage(PeerContacted.class, contacted -> {
-                    queue.onPeerContact(contacted.raft());
-                    return this;
-                })
-                .onMessage(ClientWaiting.class, demand -> {
-                    Optional.ofNullable(waiting.get(demand.raft().toString())).ifPresent(queue::onClientDemand);
-                    return this;
-                })
-                .onMessage(ElectionStarted.class, election -> {
-                    queue.onElection(election.raft(), clock.getAsLong());
-                    return this;
-                })
-                .onMessage(StartFinished.class, finished -> {
-                    queue.onFinished(finished.raft(), clock.getAsLong());
-                    waiting.remove(finished.raft().path().toString(), finished.raft());
-                    return grantPermits();
-                })
-                .onMessageEquals(ReplicasReached.INSTANCE, () -> {
-                    queue.onReplicaProbeFinished();
-                    return grantPermits();
-                })
-                .onMessageEquals(Tick.INSTANCE, this::onTick)
-                .build();
+        return newReceiveBuilder().onAnyMessage(this::onMessage).build();
+    }
+
+    private Behavior<Message> onMessage(Message message) {
+        return switch (message) {
+            case RequestPermit(var raft) -> {
+                getContext().watchWith(raft, new StartFinished(raft));
+                queue.add(raft);
+                waiting.put(raft.path().toString(), raft);
+                yield grantPermits();
+            }
+            case PeerContacted(var raft) -> {
+                queue.onPeerContact(raft);
+                yield this;
+            }
+            case ClientWaiting(var raft) -> {
+                Optional.ofNullable(waiting.get(raft.toString())).ifPresent(queue::onClientDemand);
+                yield this;
+            }
+            case ElectionStarted(var raft) -> {
+                queue.onElection(raft, clock.getAsLong());
+                yield this;
+            }
+            case StartFinished(var raft) -> {
+                queue.onFinished(raft, clock.getAsLong());
+                waiting.remove(raft.path().toString(), raft);
+                yield grantPermits();
+            }
+            case ReplicasReached _ -> {
+                queue.onReplicaProbeFinished();
+                yield grantPermits();
+            }
+            case Tick _ -> onTick();
+        };
     }
 
     private Behavior<Message> grantPermits() {

@@ -110,31 +110,31 @@ public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordComma
 
     /** Create, Delete and a Replace without conditions must use only the presence of the value; see PlainRecords. */
     private Effect<Changed<T>, T> handle(Optional<T> stored, RecordCommand<T> command) {
-        if (command instanceof Get<T> get) {
-            return Effect().reply(get.replyTo(), current(stored));
-        } else if (command instanceof Create<T> create) {
-            return stored.isPresent()
-                    ? Effect().reply(create.replyTo(), false)
-                    : Effect().persist(changedTo(create.value())).thenReply(create.replyTo(), _ -> true);
-        } else if (command instanceof Delete<T> delete) {
-            return stored.isEmpty()
-                    ? Effect().reply(delete.replyTo(), false)
-                    : Effect().persist(new Changed<T>(Optional.empty())).thenReply(delete.replyTo(), _ -> true);
-        } else if (command instanceof Lookup<T> lookup) {
-            return Effect()
-                    .reply(
-                            lookup.replyTo(),
-                            lookup.isPut()
-                                    ? new Pending<>(current(stored))
-                                    : pendingIfPresent(stored, current(stored)));
-        } else if (command instanceof Commit<T> commit) {
-            return commit(stored, commit);
-        }
-        Replace<T> replace = (Replace<T>) command;
-        Optional<Reply<T>> conflict = conflict(stored, replace.version(), replace.received());
-        return conflict.isPresent()
-                ? Effect().reply(replace.replyTo(), conflict.get())
-                : Effect().persist(changedTo(replace.value())).thenReply(replace.replyTo(), Replaced::new);
+        return switch (command) {
+            case Get<T> get -> Effect().reply(get.replyTo(), current(stored));
+            case Create<T> create ->
+                stored.isPresent()
+                        ? Effect().reply(create.replyTo(), false)
+                        : Effect().persist(changedTo(create.value())).thenReply(create.replyTo(), _ -> true);
+            case Delete<T> delete ->
+                stored.isEmpty()
+                        ? Effect().reply(delete.replyTo(), false)
+                        : Effect().persist(new Changed<T>(Optional.empty())).thenReply(delete.replyTo(), _ -> true);
+            case Lookup<T> lookup ->
+                Effect()
+                        .reply(
+                                lookup.replyTo(),
+                                lookup.isPut()
+                                        ? new Pending<>(current(stored))
+                                        : pendingIfPresent(stored, current(stored)));
+            case Commit<T> commit -> commit(stored, commit);
+            case Replace<T> replace -> {
+                Optional<Reply<T>> conflict = conflict(stored, replace.version(), replace.received());
+                yield conflict.isPresent()
+                        ? Effect().reply(replace.replyTo(), conflict.get())
+                        : Effect().persist(changedTo(replace.value())).thenReply(replace.replyTo(), Replaced::new);
+            }
+        };
     }
 
     private Effect<Changed<T>, T> commit(Optional<T> stored, Commit<T> commit) {

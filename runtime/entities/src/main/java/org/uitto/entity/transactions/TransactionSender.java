@@ -357,12 +357,19 @@ final class TransactionSender {
     }
 
     private void count(String log, Transact.Mode mode, TransactionOutcome outcome) {
-        if (outcome instanceof TransactionOutcome.Conflict) {
-            counters.ofLog(log).conflicts().increment();
-        } else if (outcome instanceof TransactionOutcome.Refused) {
-            counters.ofLog(log).refusals().increment();
-        } else if (outcome instanceof TransactionOutcome.Done && mode == Transact.Mode.COMMIT) {
-            counters.ofLog(log).commits().increment();
+        switch (outcome) {
+            case TransactionOutcome.Conflict _ ->
+                counters.ofLog(log).conflicts().increment();
+            case TransactionOutcome.Refused _ -> counters.ofLog(log).refusals().increment();
+            case TransactionOutcome.Done _
+            when mode == Transact.Mode.COMMIT -> counters.ofLog(log).commits().increment();
+            case TransactionOutcome.Done _,
+                    TransactionOutcome.FencedOut _,
+                    TransactionOutcome.Repeated _,
+                    TransactionOutcome.Thrown _,
+                    TransactionOutcome.NeedsType _,
+                    TransactionOutcome.Fallback _,
+                    TransactionOutcome.Running _ -> {}
         }
     }
 

@@ -265,23 +265,24 @@ public final class EntityActor<Command> {
     /** Returns the command or the signal that a message from the mailbox stands for; null if it is obsolete, like that of a cancelled timer. */
     public @Nullable Object resolve(Object message) {
         Started actor = start();
-        if (message instanceof TimerSchedulerImpl.TimerMsg timer) {
-            return Objects.requireNonNull(timers).interceptTimerMsg(LOG, timer);
-        } else if (message instanceof AdaptMessage<?, ?> result) {
-            return result.adapt();
-        } else if (message instanceof ToAdapt adapted) {
-            return adapt(actor, adapted.message());
-        } else if (message instanceof ReceiveTimedOut timeout) {
-            if (timeout.number() != actor.receiveTimerNumber) {
-                return null;
+        return switch (message) {
+            case TimerSchedulerImpl.TimerMsg timer ->
+                Objects.requireNonNull(timers).interceptTimerMsg(LOG, timer);
+            case AdaptMessage<?, ?> result -> result.adapt();
+            case ToAdapt adapted -> adapt(actor, adapted.message());
+            case ReceiveTimedOut timeout -> {
+                if (timeout.number() != actor.receiveTimerNumber) {
+                    yield null;
+                }
+                restartReceiveTimer();
+                yield Objects.requireNonNull(actor.receiveTimeout).message();
             }
-            restartReceiveTimer();
-            return Objects.requireNonNull(actor.receiveTimeout).message();
-        } else if (message instanceof Terminated terminated) {
-            Optional<Object> custom = actor.watched.remove(terminated.getRef());
-            return custom == null ? null : custom.orElse(terminated);
-        }
-        return message;
+            case Terminated terminated -> {
+                Optional<Object> custom = actor.watched.remove(terminated.getRef());
+                yield custom == null ? null : custom.orElse(terminated);
+            }
+            default -> message;
+        };
     }
 
     private @Nullable Object adapt(Started actor, Object message) {

@@ -246,31 +246,33 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
                     entities,
                     List.of(new Step.Reply(
                             request.replyTo().unsafeUpcast(), new DeferredReply(result, request.skipsFailed()))));
-        } else if (command instanceof ScanMessage.Hold<Command> hold) {
-            splits.readableUpTo(entities, hold.endSlice());
-            return Decision.of(
-                    entities,
-                    List.of(new Step.Reply(
-                            context.system().ignoreRef(),
-                            Objects.requireNonNull(holds).hold(entities))));
-        } else if (command instanceof ScanMessage.Open<Command> open) {
-            return onScan(entities, open, (group, hold) -> replyTo(entities, group, hold));
-        } else if (command instanceof ScanMessage.OpenInLog<Command> open) {
-            return onScan(entities, open.request(), open.parts());
-        } else if (command instanceof UniqueCommand.Inspect<Command> query) {
-            return unique.requests().onInspect(entities, query);
-        } else if (command instanceof MoveCommand.Measure<Command> query) {
-            return moves.onMeasure(entities, query, views);
-        } else if (command instanceof MoveCommand.SendChunk<Command> query) {
-            return moves.onSendChunk(entities, query, invoker.restoreIdsIn(entities));
-        } else if (command instanceof ShardingEnvelope<Command> envelope) {
-            String id = counted(envelope);
-            Decision<EntityEvent, EntityTable> plain = invoker.handlePlain(entities, id, envelope.message());
-            return plain != null
-                    ? plain
-                    : invoker.startPassive(entities, id).handle(envelope.message(), ActivationHandler.Source.CLIENT);
         }
-        return EntityCommands.handle(this, entities, command);
+        return switch (command) {
+            case ScanMessage.Hold<Command> hold -> {
+                splits.readableUpTo(entities, hold.endSlice());
+                yield Decision.of(
+                        entities,
+                        List.of(new Step.Reply(
+                                context.system().ignoreRef(),
+                                Objects.requireNonNull(holds).hold(entities))));
+            }
+            case ScanMessage.Open<Command> open ->
+                onScan(entities, open, (group, hold) -> replyTo(entities, group, hold));
+            case ScanMessage.OpenInLog<Command> open -> onScan(entities, open.request(), open.parts());
+            case UniqueCommand.Inspect<Command> query -> unique.requests().onInspect(entities, query);
+            case MoveCommand.Measure<Command> query -> moves.onMeasure(entities, query, views);
+            case MoveCommand.SendChunk<Command> query ->
+                moves.onSendChunk(entities, query, invoker.restoreIdsIn(entities));
+            case ShardingEnvelope<Command> envelope -> {
+                String id = counted(envelope);
+                Decision<EntityEvent, EntityTable> plain = invoker.handlePlain(entities, id, envelope.message());
+                yield plain != null
+                        ? plain
+                        : invoker.startPassive(entities, id)
+                                .handle(envelope.message(), ActivationHandler.Source.CLIENT);
+            }
+            default -> EntityCommands.handle(this, entities, command);
+        };
     }
 
     private Decision<EntityEvent, EntityTable> onScan(
@@ -523,34 +525,35 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     @Override
     @SuppressWarnings("unchecked") // The mailboxes of a replica accept the commands of all its layers.
     public void onNotice(EntityTable entities, ReplicaNotice notice) {
-        if (notice instanceof ReplicaNotice.Proposed proposed) {
-            onProposed(proposed.decision());
-            if (recentChanges != null) {
-                recentChanges.onProposed(proposed.decision().events(), entities);
+        switch (notice) {
+            case ReplicaNotice.Proposed proposed -> {
+                onProposed(proposed.decision());
+                if (recentChanges != null) {
+                    recentChanges.onProposed(proposed.decision().events(), entities);
+                }
             }
-        } else if (notice instanceof ReplicaNotice.Signaled signaled) {
-            onSignal(entities, signaled.signal());
-        } else if (notice instanceof ReplicaNotice.Elected elected) {
-            mailboxes = (Mailboxes<EntityCommand<Command>>) elected.mailboxes();
-        } else if (notice instanceof ReplicaNotice.LineageChanged changed) {
-            invoker.onRestores(changed.restoreIds());
-            if (rebuilds != null) {
-                rebuilds.onHistory(changed.historyId());
+            case ReplicaNotice.Signaled signaled -> onSignal(entities, signaled.signal());
+            case ReplicaNotice.Elected elected -> mailboxes = (Mailboxes<EntityCommand<Command>>) elected.mailboxes();
+            case ReplicaNotice.LineageChanged changed -> {
+                invoker.onRestores(changed.restoreIds());
+                if (rebuilds != null) {
+                    rebuilds.onHistory(changed.historyId());
+                }
             }
-        } else if (notice instanceof ReplicaNotice.Stopped) {
-            onStopped(entities);
-            unique.onStateDiscarded();
-            withHolds(HoldRegistry::onStateDiscarded);
-            active.close();
-            store.close();
-        } else if (notice instanceof ReplicaNotice.Rejected rejected
-                && rejected.command() instanceof UniqueCommand.Task<?> task
-                && task.entityId().isEmpty()) {
-            unique.onTaskRejected(rejected.reason());
-        } else if (notice instanceof ReplicaNotice.Rejected rejected
-                && leader != null
-                && rejected.command() instanceof ActivationCommand<?> own) {
-            leader.onRejected(entities, (ActivationCommand<Command>) own, rejected.reason());
+            case ReplicaNotice.Stopped _ -> {
+                onStopped(entities);
+                unique.onStateDiscarded();
+                withHolds(HoldRegistry::onStateDiscarded);
+                active.close();
+                store.close();
+            }
+            case ReplicaNotice.Rejected rejected
+            when rejected.command() instanceof UniqueCommand.Task<?> task
+                    && task.entityId().isEmpty() -> unique.onTaskRejected(rejected.reason());
+            case ReplicaNotice.Rejected rejected
+            when leader != null && rejected.command() instanceof ActivationCommand<?> own ->
+                leader.onRejected(entities, (ActivationCommand<Command>) own, rejected.reason());
+            case ReplicaNotice.Rejected _ -> {}
         }
     }
 
@@ -571,35 +574,43 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
             rebuilds.onSignal(signal);
             recovery.repairIfDisputed(entities);
         }
-        if (signal instanceof ReplicaSignal.LeadershipGained gained) {
-            var activations =
-                    new Activations<>(gained.term(), definition, context, Objects.requireNonNull(mailboxes), active);
-            onLeadership(new ActivationHandler<>(activations, definition, context, invoker, events, timers));
-            recentChanges = new RecentChanges(key, views, gained.term(), context.clock());
-            wasFilling = entities.isFilling();
-            if (!wasFilling) {
-                unique.onCommitted(entities);
-                activations.resume(entities);
+        switch (signal) {
+            case ReplicaSignal.LeadershipGained gained -> {
+                var activations = new Activations<>(
+                        gained.term(), definition, context, Objects.requireNonNull(mailboxes), active);
+                onLeadership(new ActivationHandler<>(activations, definition, context, invoker, events, timers));
+                recentChanges = new RecentChanges(key, views, gained.term(), context.clock());
+                wasFilling = entities.isFilling();
+                if (!wasFilling) {
+                    unique.onCommitted(entities);
+                    activations.resume(entities);
+                }
             }
-        } else if (signal instanceof ReplicaSignal.LeadershipLost) {
-            onStopped(entities);
-            mailboxes = null;
-            recentChanges = null;
-            onLeadership(null);
-        } else if (entities.isFilling()) {
+            case ReplicaSignal.LeadershipLost _ -> {
+                onStopped(entities);
+                mailboxes = null;
+                recentChanges = null;
+                onLeadership(null);
+            }
+            case ReplicaSignal.Applied _, ReplicaSignal.RecoveryCompleted _ -> onProgress(entities, signal);
+        }
+    }
+
+    private void onProgress(EntityTable entities, ReplicaSignal signal) {
+        if (entities.isFilling()) {
             wasFilling = true;
-        } else {
-            if (wasFilling) {
-                onFilled(entities);
-            }
-            if (signal instanceof ReplicaSignal.Applied) {
-                passOn(entities);
-            }
-            groupCount.onCommitted(entities);
-            unique.onCommitted(entities);
-            if (leader != null) {
-                leader.activations.onCommitted(entities);
-            }
+            return;
+        }
+        if (wasFilling) {
+            onFilled(entities);
+        }
+        if (signal instanceof ReplicaSignal.Applied) {
+            passOn(entities);
+        }
+        groupCount.onCommitted(entities);
+        unique.onCommitted(entities);
+        if (leader != null) {
+            leader.activations.onCommitted(entities);
         }
     }
 

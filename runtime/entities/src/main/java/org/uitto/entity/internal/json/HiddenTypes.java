@@ -70,14 +70,13 @@ final class HiddenTypes {
 
     /** The class of a collection is no part of its value, and often depends on its size. */
     private static Object kindOf(Object collection) {
-        if (collection instanceof SortedSet<?> set) {
-            return Optional.ofNullable(set.comparator());
-        } else if (collection instanceof SortedMap<?, ?> map) {
-            return Optional.ofNullable(map.comparator());
-        } else if (collection instanceof scala.collection.SortedOps<?, ?> sorted) {
-            return sorted.ordering();
-        }
-        return collection instanceof Set || collection instanceof scala.collection.Set ? Set.class : Collection.class;
+        return switch (collection) {
+            case SortedSet<?> set -> Optional.ofNullable(set.comparator());
+            case SortedMap<?, ?> map -> Optional.ofNullable(map.comparator());
+            case scala.collection.SortedOps<?, ?> sorted -> sorted.ordering();
+            case Set<?> _, scala.collection.Set<?> _ -> Set.class;
+            default -> Collection.class;
+        };
     }
 
     private void note(String place, Object type) {

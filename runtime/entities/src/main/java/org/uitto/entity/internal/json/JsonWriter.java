@@ -108,27 +108,25 @@ public final class JsonWriter {
 
     private void write(@Nullable Object value, DeclaredType declared) {
         requireRoom(1);
-        if (value instanceof String text) {
-            writeString(text);
-        } else if (value instanceof Integer || value instanceof Long) {
-            json.append(((Number) value).longValue());
-        } else if (isExact && (value instanceof BigDecimal || value instanceof scala.math.BigDecimal)) {
-            writeString(value.toString());
-        } else if (value == null || value instanceof Boolean || isJsonNumber(value)) {
-            json.append(value);
-        } else if (value instanceof Done) { // The stored form of a null state.
-            write(null, declared);
-        } else if (value instanceof Optional<?> optional) {
-            write(optional.orElse(null), declared.argument(0, 1));
-        } else if (value instanceof scala.Option<?> option) {
-            write(option.isEmpty() ? null : option.get(), declared.argument(0, 1));
-        } else if (value instanceof ByteString bytes) {
-            write(bytes.toArrayUnsafe(), declared);
-        } else if (value instanceof ByteBuffer buffer) {
-            write(ByteString.fromByteBuffer(buffer.duplicate()), declared);
-        } else if (value instanceof byte[] bytes) {
-            writeString(Base64.getEncoder().encodeToString(bytes));
-        } else if (enclosing.size() < MAX_DEPTH && !isEnclosing(value)) {
+        switch (value) {
+            case null -> json.append("null");
+            case String text -> writeString(text);
+            case Integer _, Long _ -> json.append(((Number) value).longValue());
+            case BigDecimal _, scala.math.BigDecimal _ when isExact -> writeString(value.toString());
+            case Boolean _ -> json.append(value);
+            case Object _ when isJsonNumber(value) -> json.append(value);
+            case Done _ -> write(null, declared); // The stored form of a null state.
+            case Optional<?> optional -> write(optional.orElse(null), declared.argument(0, 1));
+            case scala.Option<?> option -> write(option.isEmpty() ? null : option.get(), declared.argument(0, 1));
+            case ByteString bytes -> write(bytes.toArrayUnsafe(), declared);
+            case ByteBuffer buffer -> write(ByteString.fromByteBuffer(buffer.duplicate()), declared);
+            case byte[] bytes -> writeString(Base64.getEncoder().encodeToString(bytes));
+            default -> writeNested(value, declared);
+        }
+    }
+
+    private void writeNested(Object value, DeclaredType declared) {
+        if (enclosing.size() < MAX_DEPTH && !isEnclosing(value)) {
             enclosing.add(value);
             writeComposite(value, declared);
             enclosing.removeLast();
@@ -223,20 +221,22 @@ public final class JsonWriter {
     @SuppressWarnings("JavaUtilDate")
     private static @Nullable String textOf(Object value) {
         Class<?> type = value.getClass();
-        if (value instanceof Enum<?> constant) {
-            return constant.name();
-        } else if (value instanceof scala.Product constant && ScalaClasses.isSingleton(type)) {
-            return constant.productPrefix();
-        } else if (type == Date.class) { // Its own text lacks the milliseconds, and depends on the node's time zone.
-            return ((Date) value).toInstant().toString();
-        } else if (value instanceof Calendar calendar) {
-            return calendar.toInstant() + "[" + calendar.getTimeZone().getID() + "]";
-        } else if (value instanceof TimeZone zone) {
-            return zone.getID();
-        } else if (value instanceof Pattern pattern && pattern.flags() != 0) {
-            return pattern + " (flags " + pattern.flags() + ")";
-        }
-        boolean isText = value instanceof scala.Enumeration.Value
+        return switch (value) {
+            case Enum<?> constant -> constant.name();
+            case scala.Product constant when ScalaClasses.isSingleton(type) -> constant.productPrefix();
+            // Its own text lacks the milliseconds, and depends on the node's time zone.
+            case Date date when type == Date.class -> date.toInstant().toString();
+            case Calendar calendar ->
+                calendar.toInstant() + "[" + calendar.getTimeZone().getID() + "]";
+            case TimeZone zone -> zone.getID();
+            case Pattern pattern when pattern.flags() != 0 -> pattern + " (flags " + pattern.flags() + ")";
+            default -> hasOwnText(value) ? value.toString() : null;
+        };
+    }
+
+    private static boolean hasOwnText(Object value) {
+        Class<?> type = value.getClass();
+        return value instanceof scala.Enumeration.Value
                 || value instanceof RecipientRef
                 || value instanceof org.apache.pekko.actor.ActorRef
                 || value instanceof ClassicActorSystemProvider
@@ -244,7 +244,6 @@ public final class JsonWriter {
                 || (ClassModel.isJdk(type)
                         && !(value instanceof Throwable)
                         && ClassModel.of(type).overrides("toString"));
-        return isText ? value.toString() : null;
     }
 
     /** Writes an object if the keys have distinct texts, and otherwise an array of objects with a {@code key} and a {@code value}. */

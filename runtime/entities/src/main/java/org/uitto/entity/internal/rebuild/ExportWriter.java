@@ -141,20 +141,34 @@ public final class ExportWriter {
     private void addEvent(EntityEvent event, long timeMillis) {
         Map<String, Object> line = lineOf(event.entityId());
         line.putAll(InspectionHandler.fieldsOf(event, timeMillis));
-        if (event instanceof Happened happened && !RebuiltState.isIn(event)) {
-            String kind = String.valueOf(line.get("kind"));
-            Object value = Objects.requireNonNull(line.remove(kind));
-            if (happened.event() instanceof StoredValue unreadable) {
-                line.put("class", unreadable.className(codec));
-                addError(line, "The classes of the group's leader cannot deserialize this event");
-            } else {
-                addValue(line, kind, value);
+        switch (event) {
+            case Happened happened
+            when !RebuiltState.isIn(event) -> {
+                String kind = String.valueOf(line.get("kind"));
+                Object value = Objects.requireNonNull(line.remove(kind));
+                if (happened.event() instanceof StoredValue unreadable) {
+                    line.put("class", unreadable.className(codec));
+                    addError(line, "The classes of the group's leader cannot deserialize this event");
+                } else {
+                    addValue(line, kind, value);
+                }
             }
-        } else if (event instanceof EntityEvent.Deleted) {
-            add(line);
-        } else if (event instanceof EntityEvent.Erased || event instanceof EntityEvent.HandoverErased) {
-            line.put("kind", "erased");
-            add(line);
+            case EntityEvent.Deleted _ -> add(line);
+            case EntityEvent.Erased _, EntityEvent.HandoverErased _ -> {
+                line.put("kind", "erased");
+                add(line);
+            }
+            case Happened _,
+                    EntityEvent.TimersSet _,
+                    EntityEvent.Divided _,
+                    EntityEvent.Imported _,
+                    EntityEvent.Stashed _,
+                    EntityEvent.Unstashed _,
+                    EntityEvent.Remembered _,
+                    EntityEvent.SplitUpdated _,
+                    EntityEvent.SlicesMoved _,
+                    EntityEvent.SlicesReleased _,
+                    EntityEvent.ChunkCopied _ -> {}
         }
     }
 

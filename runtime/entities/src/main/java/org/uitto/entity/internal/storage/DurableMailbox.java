@@ -57,16 +57,28 @@ public record DurableMailbox(boolean isRemembered, TreeMap<Long, StoredValue> st
 
     /** Applies an event that {@linkplain #isChangedBy changes} it, or a deletion. */
     DurableMailbox after(EntityEvent event) {
-        if (event instanceof Stashed added) {
-            return new DurableMailbox(isRemembered, stash.updated(added.number(), (StoredValue) added.command()));
-        } else if (event instanceof Unstashed removed) {
-            return new DurableMailbox(
-                    isRemembered,
-                    removed.number() == ALL_FIRINGS
-                            ? stash.filter(item -> !isFiring(item))
-                            : stash.removed(removed.number()));
-        }
-        return event instanceof Remembered remembered ? new DurableMailbox(remembered.isRemembered(), stash) : EMPTY;
+        return switch (event) {
+            case Stashed added ->
+                new DurableMailbox(isRemembered, stash.updated(added.number(), (StoredValue) added.command()));
+            case Unstashed removed ->
+                new DurableMailbox(
+                        isRemembered,
+                        removed.number() == ALL_FIRINGS
+                                ? stash.filter(item -> !isFiring(item))
+                                : stash.removed(removed.number()));
+            case Remembered remembered -> new DurableMailbox(remembered.isRemembered(), stash);
+            case EntityEvent.Deleted _ -> EMPTY;
+            case EntityEvent.Happened _,
+                    EntityEvent.TimersSet _,
+                    EntityEvent.Divided _,
+                    EntityEvent.Imported _,
+                    EntityEvent.Erased _,
+                    EntityEvent.HandoverErased _,
+                    EntityEvent.SplitUpdated _,
+                    EntityEvent.SlicesMoved _,
+                    EntityEvent.SlicesReleased _,
+                    EntityEvent.ChunkCopied _ -> this;
+        };
     }
 
     /** Layout: the entity id (string), the number (varint), and the command with its schemas. */

@@ -243,30 +243,35 @@ public final class HandlerRunner<Command, Event, State> {
         boolean isConsumed = true;
         boolean followsCallback = false;
         for (PostCommitSideEffect<State> part : parts) {
-            if (part instanceof PostCommitSideEffect.Reply<State> reply) {
-                Supplier<Object> message = () -> {
-                    setSequenceNr(after.sequenceNr());
-                    return freezer.reply(isolation.compute(after.state(), reply::messageFor));
-                };
-                ActorRef<Object> target = HeldReplies.unwrap(reply.replyTo());
-                steps.add(followsCallback ? Step.Reply.deferred(target, message) : Step.Reply.of(target, message));
-            } else if (part instanceof PostCommitSideEffect.Run<State> run) {
-                followsCallback = true;
-                steps.add(new Step.Callback(
-                        () -> {
-                            setSequenceNr(after.sequenceNr());
-                            HeldReplies.runFreezing(
-                                    isolation.owns(after.state()) ? freezer::reply : UnaryOperator.identity(),
-                                    () -> isolation.run(after.state(), run.callback()));
-                        },
-                        false));
-            } else if (part instanceof Send<State> send) {
-                messages = messages.isEmpty() ? new ArrayList<>() : messages;
-                messages.add(send);
-            } else {
-                Step step = ((PostCommitSideEffect.Constant<State>) part).step();
-                steps.add(step);
-                isConsumed &= step != Step.Control.STASH && !(step instanceof Step.Unhandled);
+            switch (part) {
+                case PostCommitSideEffect.Reply<State> reply -> {
+                    Supplier<Object> message = () -> {
+                        setSequenceNr(after.sequenceNr());
+                        return freezer.reply(isolation.compute(after.state(), reply::messageFor));
+                    };
+                    ActorRef<Object> target = HeldReplies.unwrap(reply.replyTo());
+                    steps.add(followsCallback ? Step.Reply.deferred(target, message) : Step.Reply.of(target, message));
+                }
+                case PostCommitSideEffect.Run<State> run -> {
+                    followsCallback = true;
+                    steps.add(new Step.Callback(
+                            () -> {
+                                setSequenceNr(after.sequenceNr());
+                                HeldReplies.runFreezing(
+                                        isolation.owns(after.state()) ? freezer::reply : UnaryOperator.identity(),
+                                        () -> isolation.run(after.state(), run.callback()));
+                            },
+                            false));
+                }
+                case Send<State> send -> {
+                    messages = messages.isEmpty() ? new ArrayList<>() : messages;
+                    messages.add(send);
+                }
+                case PostCommitSideEffect.Constant<State> constant -> {
+                    Step step = constant.step();
+                    steps.add(step);
+                    isConsumed &= step != Step.Control.STASH && !(step instanceof Step.Unhandled);
+                }
             }
         }
         return new Decision<>(

@@ -157,12 +157,11 @@ public final class HeldReplies {
 
     /** Runs a callback, or sends a message. Any other step is left to the caller. */
     public static void perform(Step step) {
-        if (step instanceof Step.Callback callback) {
-            callback.action().run();
-        } else if (step instanceof Step.Reply reply) {
-            send(reply.replyTo(), reply.message());
-        } else if (step instanceof Step.Tell tell) {
-            send(tell.target(), tell.message());
+        switch (step) {
+            case Step.Callback callback -> callback.action().run();
+            case Step.Reply reply -> send(reply.replyTo(), reply.message());
+            case Step.Tell tell -> send(tell.target(), tell.message());
+            case Step.OfEntity _, Step.Unhandled _, Step.Control _ -> {}
         }
     }
 

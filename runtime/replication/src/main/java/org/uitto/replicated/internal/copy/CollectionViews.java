@@ -61,36 +61,35 @@ final class CollectionViews {
 
     /** Returns an ordinary collection with the elements of {@code view}, in their order. */
     static Object contentsOf(Object view) {
-        if (view instanceof SortedMap<?, ?> sorted) {
-            return new TreeMap<>(sorted);
-        } else if (view instanceof Map<?, ?> map) {
-            return new LinkedHashMap<>(map);
-        } else if (view instanceof SortedSet<?> sorted) {
-            return new TreeSet<>(sorted);
-        }
-        return view instanceof Set<?> set ? new LinkedHashSet<>(set) : new ArrayList<>((Collection<?>) view);
+        return switch (view) {
+            case SortedMap<?, ?> sorted -> new TreeMap<>(sorted);
+            case Map<?, ?> map -> new LinkedHashMap<>(map);
+            case SortedSet<?> sorted -> new TreeSet<>(sorted);
+            case Set<?> set -> new LinkedHashSet<>(set);
+            default -> new ArrayList<>((Collection<?>) view);
+        };
     }
 
     /** Returns {@code contents}, which is unmodifiable if {@code view} is. */
     static Object like(Object view, Object contents) {
         if (!isUnmodifiable(view)) {
             return contents;
-        } else if (contents instanceof NavigableMap<?, ?> map) {
-            return view instanceof NavigableMap
-                    ? Collections.unmodifiableNavigableMap(map)
-                    : Collections.unmodifiableSortedMap(map);
-        } else if (contents instanceof NavigableSet<?> set) {
-            return view instanceof NavigableSet
-                    ? Collections.unmodifiableNavigableSet(set)
-                    : Collections.unmodifiableSortedSet(set);
-        } else if (contents instanceof Map<?, ?> map) {
-            return Collections.unmodifiableMap(map);
-        } else if (contents instanceof Set<?> set) {
-            return Collections.unmodifiableSet(set);
         }
-
-        return view instanceof List
-                ? Collections.unmodifiableList((List<?>) contents)
-                : Collections.unmodifiableCollection((Collection<?>) contents);
+        return switch (contents) {
+            case NavigableMap<?, ?> map ->
+                view instanceof NavigableMap
+                        ? Collections.unmodifiableNavigableMap(map)
+                        : Collections.unmodifiableSortedMap(map);
+            case NavigableSet<?> set ->
+                view instanceof NavigableSet
+                        ? Collections.unmodifiableNavigableSet(set)
+                        : Collections.unmodifiableSortedSet(set);
+            case Map<?, ?> map -> Collections.unmodifiableMap(map);
+            case Set<?> set -> Collections.unmodifiableSet(set);
+            default ->
+                view instanceof List
+                        ? Collections.unmodifiableList((List<?>) contents)
+                        : Collections.unmodifiableCollection((Collection<?>) contents);
+        };
     }
 }

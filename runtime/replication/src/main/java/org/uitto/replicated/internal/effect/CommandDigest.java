@@ -270,14 +270,14 @@ public final class CommandDigest {
 
     @SuppressWarnings("JavaUtilDate")
     private static long ofLibraryValue(Object value) {
-        if (value instanceof Double number) {
-            return combine(8, Double.doubleToLongBits(number));
-        } else if (value instanceof ByteBuffer buffer) {
-            return ofBytes(2, buffer.duplicate());
-        } else if (value instanceof Date date && date.getClass().getSimpleName().equals("Timestamp")) {
-            return combine(9, ofText(date.toInstant().toString()));
-        }
-        return combine(10, StructuralChecksum.ofJdkValue(value));
+        return switch (value) {
+            case Double number -> combine(8, Double.doubleToLongBits(number));
+            case ByteBuffer buffer -> ofBytes(2, buffer.duplicate());
+            case Date date
+            when date.getClass().getSimpleName().equals("Timestamp") ->
+                combine(9, ofText(date.toInstant().toString()));
+            default -> combine(10, StructuralChecksum.ofJdkValue(value));
+        };
     }
 
     private static long ofBytes(long start, ByteBuffer bytes) {

@@ -174,17 +174,14 @@ final class ObjectGraphDiff {
             return -1;
         } else if (value.getClass().isArray()) {
             return HEADER_BYTES + (long) Array.getLength(value) * (value instanceof byte[] ? 1 : SLOT_BYTES);
-        } else if (value instanceof CharSequence text) {
-            return HEADER_BYTES + (long) text.length();
-        } else if (value instanceof BigDecimal decimal) {
-            return leafBytes(decimal.unscaledValue());
-        } else if (value instanceof BigInteger number) {
-            return HEADER_BYTES + number.bitLength() / Long.SIZE * (long) Long.BYTES;
-        } else if (value instanceof BitSet bits) {
-            return HEADER_BYTES + bits.length() / Long.SIZE * (long) Long.BYTES;
-        } else if (value instanceof Buffer buffer) {
-            return HEADER_BYTES + (long) buffer.capacity();
         }
-        return CollectionContents.of(value) == null ? HEADER_BYTES : -1;
+        return switch (value) {
+            case CharSequence text -> HEADER_BYTES + (long) text.length();
+            case BigDecimal decimal -> leafBytes(decimal.unscaledValue());
+            case BigInteger number -> HEADER_BYTES + number.bitLength() / Long.SIZE * (long) Long.BYTES;
+            case BitSet bits -> HEADER_BYTES + bits.length() / Long.SIZE * (long) Long.BYTES;
+            case Buffer buffer -> HEADER_BYTES + (long) buffer.capacity();
+            default -> CollectionContents.of(value) == null ? HEADER_BYTES : -1;
+        };
     }
 }

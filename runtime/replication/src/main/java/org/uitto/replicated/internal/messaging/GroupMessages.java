@@ -103,16 +103,18 @@ public final class GroupMessages {
     /** Handles a {@linkplain #isRequest request}. At the memory limit, a group accepts messages while it has a reserve, because outboxes may hold that memory. */
     public Decision<Object, Object> handleRequest(Object state, Object command) {
         MessageTable table = tableOf(state);
-        Decision<Object, Object> decision = Decision.none(state);
-        if (command instanceof MessagingContext.Task task) {
-            task.action().accept(table);
-        } else if (command instanceof StashedMessages.Return step) {
-            decision = decision.andEvents(leader().stashes.onReturn(state, table, step), eventHandler);
-        } else if (command instanceof MessageEraser.Discard step) {
-            decision = decision.andEvents(leader().eraser.discard(state, table, step.rows()), eventHandler);
-        } else {
-            decision = Decisions.of(state, leader().onRequest(state, table, (MessageCommand) command), eventHandler);
-        }
+        Decision<Object, Object> none = Decision.none(state);
+        Decision<Object, Object> decision = switch (command) {
+            case MessagingContext.Task task -> {
+                task.action().accept(table);
+                yield none;
+            }
+            case StashedMessages.Return step ->
+                none.andEvents(leader().stashes.onReturn(state, table, step), eventHandler);
+            case MessageEraser.Discard step ->
+                none.andEvents(leader().eraser.discard(state, table, step.rows()), eventHandler);
+            default -> Decisions.of(state, leader().onRequest(state, table, (MessageCommand) command), eventHandler);
+        };
         if (table.slices.isEmpty() && !(command instanceof MessageCommand.EraseCopies)) {
             return decision; // The new group repeats the step.
         }
@@ -174,30 +176,31 @@ public final class GroupMessages {
 
     /** Serves a read that concerns the messages; returns null for any other. */
     public @Nullable Decision<Object, Object> read(Object state, Object command) {
-        if (command instanceof MessageCommand.GetStatus query) {
-            return reply(
-                    state,
-                    query.replyTo(),
-                    MessageAdministration.statusOf(
-                            tableOf(state), context.clock().getAsLong(), List.of()));
-        } else if (command instanceof MessageCommand.GetRoutes query) {
-            return reply(
-                    state,
-                    query.replyTo(),
-                    new MessageCommand.Routes(placementOf(state).routes().get()));
-        } else if (command instanceof MessageCommand.GetContent query) {
-            return reply(
-                    state, query.replyTo(), MessageAdministration.contentOf(tableOf(state), query, context.system()));
-        } else if (command instanceof MessageCommand.GetPeers query) {
-            MessageTable table = tableOf(state);
-            return reply(
-                    state,
-                    query.replyTo(),
-                    new MessageCommand.Peers(
-                            table.peers(),
-                            table.erasing(query.erasedId()).findAny().isPresent()));
-        }
-        return null;
+        return switch (command) {
+            case MessageCommand.GetStatus query ->
+                reply(
+                        state,
+                        query.replyTo(),
+                        MessageAdministration.statusOf(
+                                tableOf(state), context.clock().getAsLong(), List.of()));
+            case MessageCommand.GetRoutes query ->
+                reply(
+                        state,
+                        query.replyTo(),
+                        new MessageCommand.Routes(placementOf(state).routes().get()));
+            case MessageCommand.GetContent query ->
+                reply(state, query.replyTo(), MessageAdministration.contentOf(tableOf(state), query, context.system()));
+            case MessageCommand.GetPeers query -> {
+                MessageTable table = tableOf(state);
+                yield reply(
+                        state,
+                        query.replyTo(),
+                        new MessageCommand.Peers(
+                                table.peers(),
+                                table.erasing(query.erasedId()).findAny().isPresent()));
+            }
+            default -> null;
+        };
     }
 
     private static <Reply> Decision<Object, Object> reply(Object state, ActorRef<Reply> replyTo, Reply message) {
@@ -211,23 +214,23 @@ public final class GroupMessages {
 
     @SuppressWarnings("unchecked") // The mailboxes of a replica accept the commands of all its layers.
     public void onNotice(Object state, ReplicaNotice notice) {
-        if (notice instanceof ReplicaNotice.Signaled signaled) {
-            onSignal(state, signaled.signal());
-        } else if (notice instanceof ReplicaNotice.Elected elected) {
-            mailboxes = (Mailboxes<Object>) elected.mailboxes();
-        } else if (notice instanceof ReplicaNotice.Rejected rejected
-                && rejected.command() instanceof InboxDispatcher.Next next) {
-            leader().dispatcher.onRejected(next, rejected.reason().message(), rejected.isTemporary());
-        } else if (notice instanceof ReplicaNotice.Rejected rejected
-                && rejected.command() instanceof StashedMessages.Return step) {
-            leader().stashes.onRejected(step, rejected.reason().message());
-        } else if (notice instanceof ReplicaNotice.Stopped) {
-            endLeadership();
-        } else if (notice instanceof ReplicaNotice.LineageChanged changed) {
-            lineage = changed.lineage();
-            if (leader != null) {
-                leader.checkForGaps();
+        switch (notice) {
+            case ReplicaNotice.Signaled signaled -> onSignal(state, signaled.signal());
+            case ReplicaNotice.Elected elected -> mailboxes = (Mailboxes<Object>) elected.mailboxes();
+            case ReplicaNotice.Rejected rejected
+            when rejected.command() instanceof InboxDispatcher.Next next ->
+                leader().dispatcher.onRejected(next, rejected.reason().message(), rejected.isTemporary());
+            case ReplicaNotice.Rejected rejected
+            when rejected.command() instanceof StashedMessages.Return step ->
+                leader().stashes.onRejected(step, rejected.reason().message());
+            case ReplicaNotice.Stopped _ -> endLeadership();
+            case ReplicaNotice.LineageChanged changed -> {
+                lineage = changed.lineage();
+                if (leader != null) {
+                    leader.checkForGaps();
+                }
             }
+            case ReplicaNotice.Rejected _, ReplicaNotice.Proposed _ -> {}
         }
     }
 

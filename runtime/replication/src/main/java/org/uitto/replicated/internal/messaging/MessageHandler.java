@@ -124,34 +124,37 @@ final class MessageHandler {
     }
 
     Effect<Object, Object> onRequest(Object state, MessageTable table, MessageCommand command) {
-        if (command instanceof MessageCommand.Deliver batch) {
-            return onBatch(state, table, batch);
-        } else if (command instanceof MessageCommand.GetRoutes query) {
-            return effects.reply(
-                    query.replyTo(),
-                    new MessageCommand.Routes(
-                            context.placementOf(state).routes().get()));
-        } else if (command instanceof MessageCommand.GetStatus query) {
-            return table.slices.isEmpty() && context.placementOf(state).hasHandover()
-                    ? refusal("The messages of " + context.group()
-                            + " are being moved with its entities. List them when \"uitto move\" is complete.")
-                    : effects.reply(query.replyTo(), administration.status(table, query.limit()));
-        } else if (command instanceof MessageCommand.Resolve request) {
-            return effects.reply(request.replyTo(), administration.resolve(table, request));
-        } else if (command instanceof MessageCommand.EraseCopies request) {
-            return eraseCopies(state, table, request);
-        } else if (command instanceof MessageCommand.Probe request) {
-            relay.probe(request.receiver());
-            return effects.reply(request.replyTo(), true);
-        } else if (command instanceof MessageCommand.CopiesErased done) {
-            table.erasing(done.erasedId()).forEach(row -> table.set(row.key(), null));
-            return effects.reply(done.replyTo(), true);
-        } else if (command instanceof MessageCommand.Pause pause) {
-            relay.pause(pause.id(), Duration.ofMillis(pause.millis()));
-            return effects.reply(pause.replyTo(), table.lastSent() > 0);
-        }
-        MessageCommand.Resume resume = (MessageCommand.Resume) command;
-        return effects.reply(resume.replyTo(), relay.resume(resume.id()));
+        return switch (command) {
+            case MessageCommand.Deliver batch -> onBatch(state, table, batch);
+            case MessageCommand.GetRoutes query ->
+                effects.reply(
+                        query.replyTo(),
+                        new MessageCommand.Routes(
+                                context.placementOf(state).routes().get()));
+            case MessageCommand.GetStatus query ->
+                table.slices.isEmpty() && context.placementOf(state).hasHandover()
+                        ? refusal("The messages of " + context.group()
+                                + " are being moved with its entities. List them when \"uitto move\" is complete.")
+                        : effects.reply(query.replyTo(), administration.status(table, query.limit()));
+            case MessageCommand.Resolve request ->
+                effects.reply(request.replyTo(), administration.resolve(table, request));
+            case MessageCommand.EraseCopies request -> eraseCopies(state, table, request);
+            case MessageCommand.Probe request -> {
+                relay.probe(request.receiver());
+                yield effects.reply(request.replyTo(), true);
+            }
+            case MessageCommand.CopiesErased done -> {
+                table.erasing(done.erasedId()).forEach(row -> table.set(row.key(), null));
+                yield effects.reply(done.replyTo(), true);
+            }
+            case MessageCommand.Pause pause -> {
+                relay.pause(pause.id(), Duration.ofMillis(pause.millis()));
+                yield effects.reply(pause.replyTo(), table.lastSent() > 0);
+            }
+            case MessageCommand.Resume resume -> effects.reply(resume.replyTo(), relay.resume(resume.id()));
+            case MessageCommand.GetContent _, MessageCommand.GetPeers _ ->
+                throw new IllegalArgumentException(command.getClass().getName() + " must be sent as a read");
+        };
     }
 
     private Effect<Object, Object> eraseCopies(Object state, MessageTable table, MessageCommand.EraseCopies request) {

@@ -7,6 +7,7 @@ import org.uitto.replicated.internal.codec.LocalCopies;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.ErrorCode;
+import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Fenced;
@@ -41,18 +42,14 @@ record CommandResultHandler(
     /** Handles a result whose turn has come. */
     @Override
     public void accept(PendingCommand command, CommandResult result) {
-        if (result instanceof Replied replied) {
-            reply(command, replied);
-        } else if (result instanceof RepliedLocally replied) {
-            deliver(command, copies.ofReply(replied.reply()));
-        } else if (result instanceof Failed failed) {
-            onFailed(command, failed);
-        } else if (result instanceof Fenced fenced) {
-            commands.onFenced(command, fenced.mark());
-        } else if (result instanceof ReplyLost) {
-            failures.failReplyLost(command);
-        } else {
-            command.replyHandler().done();
+        switch (result) {
+            case Replied replied -> reply(command, replied);
+            case RepliedLocally replied -> deliver(command, copies.ofReply(replied.reply()));
+            case Failed failed -> onFailed(command, failed);
+            case Fenced fenced -> commands.onFenced(command, fenced.mark());
+            case ReplyLost _ -> failures.failReplyLost(command);
+            case ProxyInput.Done _, ProxyInput.Delayed _ ->
+                command.replyHandler().done();
         }
     }
 

@@ -24,26 +24,24 @@ public record PartProxy(String part, ActorRef<Object> log) {
     }
 
     void tell(Object message) {
-        if (message instanceof ShutdownDrain.Request drain) {
-            drain.done().complete(null); // The log's proxy has the commands.
-        } else if (message instanceof ProxyInput.GetToken || message instanceof ProxyInput.GetLocalToken) {
-            log.tell(message);
-        } else if (message instanceof StreamedCommands || !(message instanceof ProxyInput)) {
-            log.tell(inPart(message));
+        switch (message) {
+            case ShutdownDrain.Request drain -> drain.done().complete(null); // The log's proxy has the commands.
+            case ProxyInput.GetToken _, ProxyInput.GetLocalToken _ -> log.tell(message);
+            case StreamedCommands run -> log.tell(inPart(run));
+            case ProxyInput _ -> {} // It was meant for the proxy that this one has replaced.
+            default -> log.tell(inPart(message));
         }
     }
 
     private Object inPart(Object message) {
-        if (message instanceof ReadOnlyRequest read) {
-            return new ReadOnlyRequest(read.consistency(), new InPart(part, read.command()));
-        } else if (message instanceof TracedCommand traced) {
-            return new TracedCommand(inPart(traced.command()), traced.call());
-        } else if (message instanceof StreamedCommands run) {
-            return new StreamedCommands(
-                    run.commands().stream().map(this::inPart).toList(), run.firstTicket(), run.stream());
-        }
-        return message instanceof MovedCommands.Request request
-                ? new MovedCommands.OfPart(part, request)
-                : new InPart(part, message);
+        return switch (message) {
+            case ReadOnlyRequest read -> new ReadOnlyRequest(read.consistency(), new InPart(part, read.command()));
+            case TracedCommand traced -> new TracedCommand(inPart(traced.command()), traced.call());
+            case StreamedCommands run ->
+                new StreamedCommands(
+                        run.commands().stream().map(this::inPart).toList(), run.firstTicket(), run.stream());
+            case MovedCommands.Request request -> new MovedCommands.OfPart(part, request);
+            default -> new InPart(part, message);
+        };
     }
 }

@@ -135,24 +135,25 @@ final class BatchCodec {
         for (CommandResult result : results) {
             output.writeVarLong(result.number(), true);
             output.writeVarLong(result.attempt(), true);
-            if (result instanceof Replied replied) {
-                output.writeByte(REPLIED);
-                writeBytes(output, replied.value());
-            } else if (result instanceof Done) {
-                output.writeByte(DONE);
-            } else if (result instanceof ReplyLost) {
-                output.writeByte(REPLIED);
-                writeBytes(output, ByteString.fromArrayUnsafe(SessionReplyCache.evicted()));
-            } else if (result instanceof Failed failed) {
-                writeFailed(output, failed);
-            } else if (result instanceof Fenced fenced) {
-                output.writeByte(FENCED);
-                output.writeVarLong(fenced.mark(), true);
-            } else if (result instanceof Delayed) {
-                output.writeByte(DELAYED);
-            } else {
-                throw new KryoException(
-                        "A reply that was left unserialized for a local client cannot be sent to another node");
+            switch (result) {
+                case Replied replied -> {
+                    output.writeByte(REPLIED);
+                    writeBytes(output, replied.value());
+                }
+                case Done _ -> output.writeByte(DONE);
+                case ReplyLost _ -> {
+                    output.writeByte(REPLIED);
+                    writeBytes(output, ByteString.fromArrayUnsafe(SessionReplyCache.evicted()));
+                }
+                case Failed failed -> writeFailed(output, failed);
+                case Fenced fenced -> {
+                    output.writeByte(FENCED);
+                    output.writeVarLong(fenced.mark(), true);
+                }
+                case Delayed _ -> output.writeByte(DELAYED);
+                case ProxyInput.RepliedLocally _ ->
+                    throw new KryoException(
+                            "A reply that was left unserialized for a local client cannot be sent to another node");
             }
         }
     }

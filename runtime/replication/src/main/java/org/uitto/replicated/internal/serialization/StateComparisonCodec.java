@@ -36,42 +36,49 @@ public final class StateComparisonCodec {
     private StateComparisonCodec() {}
 
     static void write(Output output, KryoLimits limits, Comparison comparison) {
-        StateComparisonMessage message = comparison.message();
-        if (message instanceof ChecksumReport report) {
-            output.writeByte(CHECKSUM_REPORT);
-            writeReport(output, report);
-        } else if (message instanceof ComparisonResult result) {
-            output.writeByte(result.parts().isEmpty() ? COMPARISON_RESULT : RESULT_WITH_PARTS);
-            output.writeVarLong(result.index(), true);
-            output.writeString(result.verdict().name());
-            limits.writeCount(output, result.sources().size());
-            result.sources().forEach(source -> writeParticipant(output, source));
-            if (!result.parts().isEmpty()) {
-                WireFormat.TEXT.list(limits, 1).write(output, result.parts());
+        if (!(comparison.message() instanceof StateComparisonMessage.Remote message)) {
+            throw new KryoException("A replica-local message cannot be sent to another node: " + comparison.message());
+        }
+        switch (message) {
+            case ChecksumReport report -> {
+                output.writeByte(CHECKSUM_REPORT);
+                writeReport(output, report);
             }
-        } else if (message instanceof SnapshotRequest request) {
-            output.writeByte(SNAPSHOT_REQUEST);
-            writeParticipant(output, request.from());
-            output.writeVarLong(request.minIndex(), true);
-        } else if (message instanceof SnapshotOffer offer) {
-            output.writeByte(SNAPSHOT_OFFER);
-            LogLayout.writeNode(output, offer.source());
-            LogLayout.writeSnapshotInfo(output, offer.snapshot());
-        } else if (message instanceof ViewReport report) {
-            output.writeByte(VIEW_REPORT);
-            writeReport(output, report.of());
-            limits.writeCount(output, report.checksums().length());
-            output.writeBytes(report.checksums().toArrayUnsafe());
-            output.writeBoolean(report.isForProposer());
-        } else if (message instanceof ReleaseReport report) {
-            output.writeByte(RELEASE_REPORT);
-            writeParticipant(output, report.from());
-            output.writeLong(report.release());
-            output.writeVarLong(report.unreadableCount(), true);
-            writeOffer(output, report.state());
-            output.writeBoolean(report.wantsReply());
-        } else {
-            throw new KryoException("A replica-local message cannot be sent to another node: " + message);
+            case ComparisonResult result -> {
+                output.writeByte(result.parts().isEmpty() ? COMPARISON_RESULT : RESULT_WITH_PARTS);
+                output.writeVarLong(result.index(), true);
+                output.writeString(result.verdict().name());
+                limits.writeCount(output, result.sources().size());
+                result.sources().forEach(source -> writeParticipant(output, source));
+                if (!result.parts().isEmpty()) {
+                    WireFormat.TEXT.list(limits, 1).write(output, result.parts());
+                }
+            }
+            case SnapshotRequest request -> {
+                output.writeByte(SNAPSHOT_REQUEST);
+                writeParticipant(output, request.from());
+                output.writeVarLong(request.minIndex(), true);
+            }
+            case SnapshotOffer offer -> {
+                output.writeByte(SNAPSHOT_OFFER);
+                LogLayout.writeNode(output, offer.source());
+                LogLayout.writeSnapshotInfo(output, offer.snapshot());
+            }
+            case ViewReport report -> {
+                output.writeByte(VIEW_REPORT);
+                writeReport(output, report.of());
+                limits.writeCount(output, report.checksums().length());
+                output.writeBytes(report.checksums().toArrayUnsafe());
+                output.writeBoolean(report.isForProposer());
+            }
+            case ReleaseReport report -> {
+                output.writeByte(RELEASE_REPORT);
+                writeParticipant(output, report.from());
+                output.writeLong(report.release());
+                output.writeVarLong(report.unreadableCount(), true);
+                writeOffer(output, report.state());
+                output.writeBoolean(report.wantsReply());
+            }
         }
     }
 

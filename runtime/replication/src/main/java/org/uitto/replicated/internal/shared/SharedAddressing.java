@@ -38,25 +38,23 @@ public final class SharedAddressing implements EntityAddressing {
 
     @Override
     public Address addressOf(Object command) {
-        if (command instanceof SharedLeadership.AwaitPart await) {
-            return new Address(await.key(), 0, command, null, false, "");
-        } else if (command instanceof TransactionKeys.AddPart add) {
-            return new Address(add.mailbox(), 0, command, null, false, "");
-        } else if (command instanceof ProcedureCall call) {
-            return new Address(call.mailbox(), 0, command, null, false, "");
-        } else if (command instanceof Transact request) {
-            return new Address(request.participants().getFirst(), 0, command, null, false, "");
-        } else if (command instanceof InPart inPart) {
-            Address own = of(inPart.part()).addressOf(inPart.value());
-            return new Address(
-                    InPart.keyOf(inPart.part(), own.entityId()),
-                    own.slice(),
-                    own.message(),
-                    own.activation(),
-                    own.isErasure(),
-                    own.dropReason());
-        }
-        return new Address("", 0, command, null, false, ""); // It waits for no part.
+        return switch (command) {
+            case SharedLeadership.AwaitPart await -> new Address(await.key(), 0, command, null, false, "");
+            case TransactionKeys.AddPart add -> new Address(add.mailbox(), 0, command, null, false, "");
+            case ProcedureCall call -> new Address(call.mailbox(), 0, command, null, false, "");
+            case Transact request -> new Address(request.participants().getFirst(), 0, command, null, false, "");
+            case InPart inPart -> {
+                Address own = of(inPart.part()).addressOf(inPart.value());
+                yield new Address(
+                        InPart.keyOf(inPart.part(), own.entityId()),
+                        own.slice(),
+                        own.message(),
+                        own.activation(),
+                        own.isErasure(),
+                        own.dropReason());
+            }
+            default -> new Address("", 0, command, null, false, ""); // It waits for no part.
+        };
     }
 
     @Override

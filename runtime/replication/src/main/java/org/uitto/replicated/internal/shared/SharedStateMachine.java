@@ -404,7 +404,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
                 transactions.onElected();
                 signals.onNotice(state, notice);
             }
-            default -> signals.onNotice(state, notice);
+            case ReplicaNotice.Signaled _, ReplicaNotice.LineageChanged _ -> signals.onNotice(state, notice);
         }
     }
 

@@ -33,16 +33,16 @@ final class StepFailures {
     /** Returns the exception to throw instead of {@code failure}. The step follows, because callers parse the start. */
     static RuntimeException naming(String role, InPart step, Exception failure) {
         String place = " [in " + role + " of the transaction, for " + targetOf(step) + "]";
-        if (failure instanceof PrerequisiteException || failure instanceof SlicesMovedException) {
-            return (RuntimeException) failure; // The request is repeated.
-        } else if (failure instanceof RejectionException rejected) {
-            return new RejectionException(new Rejection(rejected.rejection().code(), failure.getMessage() + place));
-        } else if (failure instanceof TemporaryRejectionException temporary) {
-            return new TemporaryRejectionException(temporary.rejection().code(), failure.getMessage() + place);
-        } else if (failure instanceof ReplicationException.OutboxFull) {
-            return new ReplicationException.OutboxFull(failure.getMessage() + place);
-        }
-        return new HandlerException(failure, place);
+        return switch (failure) {
+            case PrerequisiteException _, SlicesMovedException _ ->
+                (RuntimeException) failure; // The request is repeated.
+            case RejectionException rejected ->
+                new RejectionException(new Rejection(rejected.rejection().code(), failure.getMessage() + place));
+            case TemporaryRejectionException temporary ->
+                new TemporaryRejectionException(temporary.rejection().code(), failure.getMessage() + place);
+            case ReplicationException.OutboxFull _ -> new ReplicationException.OutboxFull(failure.getMessage() + place);
+            default -> new HandlerException(failure, place);
+        };
     }
 
     /** Names the type of a step, and its entity if it has one. */

@@ -65,7 +65,7 @@ final class ReadQueue {
     private final TreeMap<Long, ArrayDeque<PendingCommand>> paused = new TreeMap<>();
 
     private final List<SentReads> sent = new ArrayList<>();
-    private int replica;
+    private final NearestReplica nearest;
 
     /** The address of the replica in this process, once it has replied to a read. Empty again after a ReadIndex request is overdue, because it may have stopped. */
     private Optional<String> localReplica = Optional.empty();
@@ -90,6 +90,7 @@ final class ReadQueue {
             RetryTimeouts timeouts,
             Predicate<ActorRef<ReplicaInput>> isReceivingFrom) {
         this.locator = locator;
+        this.nearest = new NearestReplica(locator);
         this.settings = settings;
         this.packer = packer;
         this.returnAddress = returnAddress;
@@ -192,7 +193,10 @@ final class ReadQueue {
 
     private void send(long minIndex, long nowNanos) {
         Refusals refusals = ready.firstEntry().getValue().element().refusals;
-        String contact = refusals == null ? nearest() : untried(refusals).orElseGet(this::nearest);
+        if (!ready.firstEntry().getValue().element().hasNumber()) {
+            nearest.returnIfDue(nowNanos); // Not for a repeated read, which may have been overdue there.
+        }
+        String contact = refusals == null ? nearest.contact() : untried(refusals).orElseGet(nearest::contact);
         alternative = refusals == null ? alternative : contact;
         take(minIndex, locator.at(contact), contact, nowNanos).ifPresent(batch -> locator.ask(contact, batch));
     }
@@ -242,16 +246,6 @@ final class ReadQueue {
                     true,
                     isSearch);
         });
-    }
-
-    /** Returns the local replica or, after a timeout, the next one in rotation. */
-    private String nearest() {
-        List<String> all = new ArrayList<>(locator.contacts());
-        locator.own().ifPresent(own -> {
-            all.remove(own);
-            all.add(0, own);
-        });
-        return all.get(replica % all.size());
     }
 
     /** Handles a read index from the leader, which is all that a request for a token has waited for. */
@@ -382,8 +376,8 @@ final class ReadQueue {
         }
         List<SentReads> overdue = new ArrayList<>();
         sent.removeIf(reads -> isOverdue(reads, nowNanos) && overdue.add(reads));
-        if (overdue.stream().anyMatch(reads -> reads.contact().equals(nearest()))) {
-            replica++; // A slow leader or alternative is no reason to leave the nearest replica.
+        if (overdue.stream().anyMatch(reads -> reads.contact().equals(nearest.contact()))) {
+            nearest.leave(nowNanos); // A slow leader or alternative is no reason to leave the nearest replica.
         }
         overdue.forEach(this::requeue);
         return takeTimedOut(nowNanos);
@@ -455,7 +449,7 @@ final class ReadQueue {
         resumePaused();
         sent.forEach(this::requeue);
         sent.clear();
-        replica = 0; // The nearest one may have been left only because its replies were from the new history.
+        nearest.reset(); // The nearest one may have been left only because its replies were from the new history.
         knownIndex = Optional.empty();
         pendingRequest.ifPresent(request -> needsIndex.addAll(request.reads()));
         pendingRequest = Optional.empty();

@@ -97,6 +97,9 @@ final class ProxyHarness implements AutoCloseable {
     /** The history of the replica on the proxy's node. */
     volatile int localHistory = Lineage.NO_ID;
 
+    /** The address of the proxy's node; empty for a client. */
+    volatile Optional<String> own = Optional.empty();
+
     ProxyHarness(boolean local) {
         isLocal = local;
         List.of("x", "y", "z", "w").forEach(this::addReplica);
@@ -120,6 +123,11 @@ final class ProxyHarness implements AutoCloseable {
             @Override
             public boolean isLocal(ActorRef<ReplicaInput> replica) {
                 return isLocal;
+            }
+
+            @Override
+            public Optional<String> own() {
+                return own;
             }
 
             @Override

@@ -10,11 +10,14 @@ import static org.uitto.replicated.internal.proxy.ProxyHarness.failure;
 import com.esotericsoftware.kryo.io.Output;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.Lineage;
 import org.uitto.log.LogPosition;
@@ -128,6 +131,23 @@ class ReadsTest {
         assertReply("late", reply);
         harness.tellRead(Consistency.local());
         harness.readsAt("y"); // The proxy stays with the replica that replied.
+    }
+
+    @ParameterizedTest
+    @CsvSource({"7,z", "0,x"})
+    void returnsToItsOwnReplicaAfterASlowReadIfItHasOne(int localHistory, String expected) throws Exception {
+        harness.own = Optional.of("z");
+        CompletableFuture<String> reply = harness.read(Consistency.local());
+        harness.readsAt("z");
+        harness.advance(Duration.ofSeconds(3));
+        harness.answer(harness.readsAt("x"), "remote");
+        assertReply("remote", reply);
+
+        harness.localHistory = localHistory;
+        harness.advance(Duration.ofSeconds(2));
+        harness.tellRead(Consistency.local());
+
+        assertEquals(0, harness.readsAt(expected).minIndex());
     }
 
     @Test

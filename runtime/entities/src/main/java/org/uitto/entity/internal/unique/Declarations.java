@@ -23,9 +23,6 @@ final class Declarations {
     final StateMachineContext context;
     final long release;
 
-    /** Whether equal values of {@link #release} mean equal code. */
-    final boolean identifiesCode;
-
     // The last row that was parsed, and its contents.
     private byte @Nullable [] row;
     private List<Constraint> parsed = List.of();
@@ -35,7 +32,6 @@ final class Declarations {
         this.all = all;
         this.context = context;
         this.release = isChecked() ? ReleaseId.of(context.system()) : Constraint.NO_RELEASE;
-        this.identifiesCode = isChecked() && ReleaseId.identifiesCode(context.system());
     }
 
     /** Returns whether there are functions, and a replica whose index they can be compared with. */

@@ -27,9 +27,7 @@ final class IndexCheck {
     enum Result {
         /** All are those of this process's functions. */
         EQUAL,
-        /** Not all are compared yet, but this release has computed them, and none is known to differ. */
-        SAME_RELEASE,
-        /** Some differ, or may be those of another release. */
+        /** Some differ, or are not compared yet. Even in one release, a setting may have changed them. */
         IN_DOUBT
     }
 
@@ -63,15 +61,6 @@ final class IndexCheck {
     private boolean hasStarted;
     private boolean hasDifference;
 
-    /** The last {@link #revisions} that were not empty. */
-    private List<Long> lastRevisions = List.of();
-
-    /** Whether this process has seen keys change without a command. Only a whole scan removes that doubt. */
-    private boolean hasSeenChangedKey;
-
-    /** Whether the keys of the last committed state are used before the scan has ended. */
-    private boolean isOfThisRelease;
-
     /** Whether the last page of the scan is listed, but not examined yet. */
     private boolean isFinishingScan;
 
@@ -83,16 +72,8 @@ final class IndexCheck {
         this.store = store;
     }
 
-    /** Returns whether this replica would refuse keys as the leader, only because its scan has not ended. */
-    boolean isAwaited() {
-        return isScanning() && !isTrusted();
-    }
-
-    private boolean isTrusted() {
-        return isOfThisRelease && !hasSeenChangedKey && !hasDifference;
-    }
-
-    private boolean isScanning() {
+    /** Returns whether the scan is in progress, during which this replica would refuse keys as the leader. */
+    boolean isScanning() {
         return hasStarted && (nextPage != null || isFinishingScan);
     }
 
@@ -116,7 +97,6 @@ final class IndexCheck {
         revisions = List.of();
         pending.clear();
         nextPage = FIRST_PAGE;
-        hasSeenChangedKey |= hasDifference;
         hasDifference = false;
         hasStarted = false;
         isFinishingScan = false;
@@ -138,32 +118,10 @@ final class IndexCheck {
         if (!current.equals(revisions) || (nextPage == null && failures.needsScan())) {
             reset();
             revisions = current;
-            noteCorrections();
         }
-        isOfThisRelease = isOfThisRelease(table);
         hasStarted = true;
         committed = table;
         proceed();
-    }
-
-    /** A leader that corrects a finished index has other functions than its predecessor, even in one release. */
-    private void noteCorrections() {
-        for (int number = 0; number < Math.min(revisions.size(), lastRevisions.size()); number++) {
-            long before = lastRevisions.get(number);
-            long after = revisions.get(number);
-            hasSeenChangedKey |= before != after && before != NOT_CHECKED && after != NOT_CHECKED;
-        }
-        lastRevisions = revisions.isEmpty() ? lastRevisions : revisions;
-    }
-
-    /** A small type is checked so quickly that it can wait for the result. */
-    private boolean isOfThisRelease(EntityTable table) {
-        return table.count() > Indexer.MAX_AWAITED_ENTITIES
-                && declarations.identifiesCode
-                && declarations.storedIn(table).stream()
-                                .filter(each -> declarations.enforces(each) && !declarations.isUnconfirmed(each))
-                                .count()
-                        == declarations.all.size();
     }
 
     private List<Long> revisionsIn(EntityTable table) {
@@ -196,10 +154,7 @@ final class IndexCheck {
         if (onResult != null && !(isComparing() && nextPage == null && !pending.isEmpty())) {
             Consumer<Result> listener = onResult;
             onResult = null;
-            listener.accept(
-                    isComparing() && nextPage == null
-                            ? Result.EQUAL
-                            : isTrusted() ? Result.SAME_RELEASE : Result.IN_DOUBT);
+            listener.accept(isComparing() && nextPage == null ? Result.EQUAL : Result.IN_DOUBT);
         }
         if (!isRunning && (isScanning() || !pending.isEmpty())) {
             isRunning = true;

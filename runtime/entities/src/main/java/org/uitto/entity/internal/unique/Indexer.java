@@ -86,11 +86,7 @@ final class Indexer {
 
     void onChecked(IndexCheck.Result result) {
         awaitsCheck = false;
-        if (result == IndexCheck.Result.SAME_RELEASE) {
-            isVerified = false; // Another leader may have had other settings. The pass runs while keys are taken.
-        } else {
-            checkedRelease = result == IndexCheck.Result.EQUAL ? declarations.release : Constraint.NO_RELEASE;
-        }
+        checkedRelease = result == IndexCheck.Result.EQUAL ? declarations.release : Constraint.NO_RELEASE;
         isRunning = true;
         mailboxes.execute(() -> submit(List.of(), this::start));
     }

@@ -219,7 +219,7 @@ public final class UniqueRequests {
             statuses.add(status);
             unenforceable = ofRelease == null ? unenforceable : unenforceable.plus(status.text());
         }
-        return new StateMachine.Constraints(statuses, unenforceable, check.isAwaited());
+        return new StateMachine.Constraints(statuses, unenforceable, check.isScanning());
     }
 
     private static Optional<String> conflictsOf(Constraint constraint) {

@@ -63,23 +63,23 @@ class RestartedIndexTest {
         cluster.close();
     }
 
-    private void start(String settings, UnaryOperator<String> normalize) {
+    private void start(UnaryOperator<String> normalize) {
         Unique<User> email = Unique.of(USER, "email", 1, user -> {
             if (isSlow) {
                 LockSupport.parkNanos(1_000_000);
             }
             return Optional.of(Key.of(normalize.apply(user.email())));
         });
-        ClusterSharding sharding = ClusterSharding.get(cluster.startNode("a", settings));
+        ClusterSharding sharding = ClusterSharding.get(cluster.startNode("a", ""));
         sharding.init(
                 Entity.of(USER, context -> new RecordBehavior<User>(context) {}).withUnique(email));
         Waiting.waitAtMost(TIMEOUT).ignoreExceptions().until(() -> joined(sharding.count(USER, TIMEOUT)) >= 0);
     }
 
-    private void restartSlowly(String settings, UnaryOperator<String> normalize) {
+    private void restartSlowly(UnaryOperator<String> normalize) {
         cluster.stop("a");
         isSlow = true;
-        start(settings, normalize);
+        start(normalize);
     }
 
     private ActorSystem<?> node() {
@@ -120,21 +120,19 @@ class RestartedIndexTest {
     }
 
     @Test
-    void onlyAnUnchangedReleaseTakesKeysDuringItsCheckWhichStillFindsAChangedSetting() {
-        start("", email -> email);
+    void noKeyIsTakenBeforeTheCheckHasFoundAChangedSetting() {
+        start(email -> email);
         fill();
 
-        restartSlowly("", email -> email.toLowerCase(Locale.ROOT));
+        restartSlowly(email -> email.toLowerCase(Locale.ROOT));
 
-        assertTrue(users().create("new", new User("rare")), "The check has not reached the owner of this key");
-        assertThrows(ReplicationException.DuplicateKey.class, () -> users().create("other", new User("user-7")));
-        assertEquals(List.of(false, Set.of()), List.of(isChecking(), duplicates()));
-        isSlow = false;
-        Waiting.waitAtMost(TIMEOUT).untilAsserted(() -> assertEquals(Set.of(LAST, "new"), duplicates()));
-
-        restartSlowly("uitto.release = second", email -> email.toLowerCase(Locale.ROOT));
-
-        assertThrows(ReplicationException.UniqueUnavailable.class, () -> users().create("other", new User("free")));
+        var refusal = assertThrows(ReplicationException.UniqueUnavailable.class, () -> users().create("new", new User("rare")));
+        assertTrue(refusal.toString().contains("is being checked after a restart"), refusal::toString);
         assertTrue(isChecking());
+        assertTrue(users().delete("id-7"), "Only commands that take a key wait");
+        isSlow = false;
+        Waiting.waitAtMost(TIMEOUT).ignoreExceptions().until(() -> users().create("other", new User("free")));
+        assertThrows(ReplicationException.DuplicateKey.class, () -> users().create("new", new User("rare")));
+        assertEquals(Set.of(), duplicates());
     }
 }

@@ -10,12 +10,6 @@ import org.uitto.kryo.SerializerBindings;
 public final class ReleaseId {
     private ReleaseId() {}
 
-    /** Returns whether {@link #of} changes with the code: the release has a name, or its classes can be listed. */
-    public static boolean identifiesCode(ActorSystem<?> system) {
-        return !system.settings().config().getString("uitto.release").isEmpty()
-                || KryoCodec.get(system).bindings().describeSetup(true).isPresent();
-    }
-
     /** Returns a hash of {@code uitto.release}, or of the class files and serialization settings. The first call may read the class path. */
     public static long of(ActorSystem<?> system) {
         String name = system.settings().config().getString("uitto.release");

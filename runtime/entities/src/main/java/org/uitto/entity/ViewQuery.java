@@ -36,7 +36,8 @@ import org.uitto.replicated.ReplicationException;
  * {@link ReplicationException.ViewUnavailable} if no replica of some group can serve the view. For a view that is being built, it first waits until its timeout.
  *
  * <p>The methods that take parts throw an {@link IllegalArgumentException} like {@link Key#of}. The parts of a bound follow those of the
- * {@link #prefix}, and a key that starts with them counts as equal to them.
+ * {@link #prefix}, and a key that starts with them counts as equal to them. A bound must not contain an enum constant, because keys sort by its name.
+ * A query fails with {@link ReplicationException.Rejected} if a part has another kind than in all rows.
  *
  * @param <Value> the type of the rows' values
  */
@@ -121,22 +122,22 @@ public final class ViewQuery<Value> {
 
     /** Returns a copy with an inclusive lower bound. */
     public ViewQuery<Value> from(@Nullable Object @Nullable ... parts) {
-        return with(range.withBounds(Key.of(parts).toBytes(), range.until()));
+        return with(range.withBounds(bound(parts).toBytes(), range.until()));
     }
 
     /** Returns a copy with an exclusive lower bound. */
     public ViewQuery<Value> after(@Nullable Object @Nullable ... parts) {
-        return with(range.withBounds(following(Key.of(parts)), range.until()));
+        return with(range.withBounds(following(bound(parts)), range.until()));
     }
 
     /** Returns a copy with an inclusive upper bound. */
     public ViewQuery<Value> to(@Nullable Object @Nullable ... parts) {
-        return with(range.withBounds(range.from(), following(Key.of(parts))));
+        return with(range.withBounds(range.from(), following(bound(parts))));
     }
 
     /** Returns a copy with an exclusive upper bound. */
     public ViewQuery<Value> until(@Nullable Object @Nullable ... parts) {
-        return with(range.withBounds(range.from(), Key.of(parts).toBytes()));
+        return with(range.withBounds(range.from(), bound(parts).toBytes()));
     }
 
     /**
@@ -183,6 +184,18 @@ public final class ViewQuery<Value> {
     @InternalApi
     public ViewRange range() {
         return range;
+    }
+
+    private static Key bound(@Nullable Object @Nullable [] parts) {
+        for (Object part : parts == null ? new Object[0] : parts) {
+            if (KeyCodec.isConstant(part)) {
+                throw new InvalidArgumentException(
+                        "The enum constant " + part
+                                + " cannot be a bound of a query, because keys sort by the names of constants, and not in their declared order."
+                                + " Select constants with prefix or prefixes, or put their rank into the key. For the order of the names, pass the name.");
+            }
+        }
+        return Key.of(parts);
     }
 
     private static byte[] following(Key key) {

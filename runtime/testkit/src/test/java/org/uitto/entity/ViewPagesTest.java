@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.entity.NotebookCluster.CLIENT;
 import static org.uitto.entity.NotebookCluster.TIMEOUT;
 
+import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -14,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
@@ -21,10 +23,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.uitto.entity.Notebook.Lines;
+import org.uitto.replicated.InvalidArgumentException;
 import org.uitto.replicated.ReplicationException.Rejected;
+import scala.Option;
 
 /** A page is from one state of each group, and a query with a part of the wrong kind is refused. On three simulated nodes. */
 @Tag("thorough")
@@ -145,6 +151,13 @@ class ViewPagesTest {
         assertRefused("a text", "a number", all.prefix("number").startingWith("7"));
         assertRefused("a text", "a number", all.prefixes(List.of(Key.of("number", "7"), Key.of("number", "9"))));
         assertRefused("a number", "a text", all.prefix("digits", 7));
+        assertRefused("a number", "a text", all.prefix("names", 7));
+        assertRefused("a text", "a number", all.prefix("number", "none"));
+        assertRefused("a text", "a number", all.prefix("number", DayOfWeek.MONDAY));
+        assertRefused("an Instant", "a number", all.prefix("number").until(NOON));
+        assertRefused("a number", "an Instant", all.prefix("instant").until(NOON.toEpochMilli()));
+        assertRefused("a text", "an Instant", all.prefix("instant").from(NOON.toString()));
+        assertRefused("a Boolean", "a text", all.prefix("names", true));
         assertRefused("a text", "a UUID", all.prefix("uuid", ID.toString()));
         assertRefused("a UUID", "a text", all.prefix("uuid-text", ID));
         assertRefused(
@@ -161,12 +174,30 @@ class ViewPagesTest {
         assertCount(1, all.prefix("times").to(NOON));
         assertCount(1, all.prefix("mixed", 7));
         assertCount(0, all.prefix("mixed", "7"));
-        assertCount(0, all.prefix("number", "none"));
-        assertCount(0, all.prefix("names", 7));
+        assertCount(0, all.prefix("number", null));
+        assertCount(2, all.prefix("number").after((Object) null));
         assertCount(0, all.prefix("absent").until(DAY));
         assertCount(1, all.prefix("optional").from(NOON));
         assertCount(1, all.prefix("digits").startingWith("7"));
         assertCount(1, all.prefixes(List.of(Key.of("instant"), Key.of("times"))).from(DAY));
+    }
+
+    @Test
+    void anEnumConstantIsAPrefixButNoBound() {
+        View<Lines, String> days =
+                View.of(Notebook.KEY, "days", 1, (id, _) -> List.of(View.row(Key.of(DayOfWeek.MONDAY, id), id)));
+        ViewQuery<String> all = start(false, false, days);
+
+        assertCount(1, all.prefix(DayOfWeek.MONDAY).after("anna"));
+        assertCount(2, all.from(DayOfWeek.FRIDAY.name()));
+        for (Object day : List.of(DayOfWeek.FRIDAY, Optional.of(DayOfWeek.FRIDAY), Option.apply(DayOfWeek.FRIDAY))) {
+            for (Executable bound : List.<Executable>of(
+                    () -> all.from(day), () -> all.after(day), () -> all.to("x", day), () -> all.until(day))) {
+                String message =
+                        assertThrows(InvalidArgumentException.class, bound).toString();
+                assertTrue(message.contains("FRIDAY") && message.contains("prefix or prefixes"), message);
+            }
+        }
     }
 
     private void assertCount(int expected, ViewQuery<String> query) {

@@ -43,6 +43,7 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.InvalidArgumentException;
 import org.uitto.replicated.KeepEvents;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.ReplicationException;
 import org.uitto.settings.NodeConfig;
 import org.uitto.testkit.entity.EntityCleaner;
 
@@ -254,7 +255,8 @@ class RecordListsTest {
         createIn("ab", "b", "aa", "ac");
         ViewQuery<Done> byTexts = users.query(User.BY_TEXTS);
 
-        assertEquals(List.of(), citiesOf(byTexts.startingWith("")), "a number is no text");
+        assertThrows(
+                ReplicationException.Rejected.class, () -> citiesOf(byTexts.startingWith("")), "a number is no text");
         for (ViewQuery<Done> query : List.of(
                 byTexts.prefix(0).startingWith("a"),
                 byTexts.startingWith("a").prefixes(List.of(Key.of(0), Key.of(1))))) {

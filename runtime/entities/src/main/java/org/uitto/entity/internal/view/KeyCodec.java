@@ -71,6 +71,18 @@ public final class KeyCodec {
         return output.toBytes();
     }
 
+    /** Returns whether a part is encoded as the name of an enum constant, of Java or Scala. */
+    public static boolean isConstant(@Nullable Object part) {
+        return switch (part) {
+            case null -> false;
+            case Enum<?> _, scala.Enumeration.Value _ -> true;
+            case Optional<?> optional -> isConstant(optional.orElse(null));
+            case scala.Option<?> option -> !option.isEmpty() && isConstant(option.get());
+            case scala.Product product -> product.productArity() == 0 && !ScalaClasses.isOfLibrary(part.getClass());
+            case Object _ -> false;
+        };
+    }
+
     private static void write(Output output, @Nullable Object part) {
         if (part == null) {
             output.writeByte(NULL);

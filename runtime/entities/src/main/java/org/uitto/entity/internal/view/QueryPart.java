@@ -10,49 +10,22 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.ReplicationException;
 
 /**
- * The values of one kind that a query has for one part of the key, if callers confuse that kind with another. Parts of
- * different kinds sort by their kind, so a query with the wrong one would select all rows or none. Only the rows show
- * which kind is right: the caller reads the first and the last that follow {@link #preceding}, and passes them to
- * {@link #requireFits}.
+ * The values of one kind that a query has for one part of the key. Parts of different kinds sort by their kind, so a
+ * query with the wrong one would select all rows or none. Only the rows show which kind is right: the caller reads the
+ * first and the last that follow {@link #preceding}, and passes them to {@link #requireFits}.
  */
 public final class QueryPart {
-    private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?");
-    private static final Pattern UNIQUE_ID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
-
     /** Null says nothing about the kind of a part. */
     private static final ViewRange NOT_NULL =
             ViewRange.ALL.withBounds(KeyCodec.encode(new Object[] {false}), ViewRange.ALL.until());
 
-    /** @param meaning the kind that a text spells out; otherwise equal to {@code type} */
-    private record Kind(Class<?> type, Class<?> meaning) {
+    private record Kind(Class<?> type) {
         static Kind of(Object value) {
-            Class<?> type = value instanceof Number ? Number.class : value.getClass();
-            return new Kind(type, value instanceof String text ? meaningOf(text) : type);
-        }
-
-        private static Class<?> meaningOf(String text) {
-            if (NUMBER.matcher(text).matches()) {
-                return Number.class;
-            }
-            return UNIQUE_ID.matcher(text).matches() ? UUID.class : String.class;
-        }
-
-        boolean isTime() {
-            return type.getPackageName().equals("java.time");
-        }
-
-        boolean isConfusable() {
-            return meaning != String.class && meaning != Boolean.class;
-        }
-
-        boolean isConfusedWith(Kind other) {
-            return type != other.type && (meaning == other.meaning || (isTime() && other.isTime()));
+            return new Kind(value instanceof Number ? Number.class : value.getClass());
         }
 
         String description() {
@@ -94,7 +67,7 @@ public final class QueryPart {
         for (int i = 0; i < parts.size(); i++) {
             Parsed part = parts.get(i);
             Kind kind = part.kind;
-            if (kind != null && kind.isConfusable()) {
+            if (kind != null) {
                 all.computeIfAbsent(new Place(firstIndex + i, kind), QueryPart::new)
                         .preceding
                         .add(ViewKeys.concat(start, Arrays.copyOf(rest, part.offset)));
@@ -140,8 +113,7 @@ public final class QueryPart {
 
     /** Returns whether the row at an unmerged position has this kind of part, which shows that the query is right. */
     public boolean isConfirmedBy(byte[] position) {
-        Kind found = kindIn(position);
-        return found != null && found.type == place.kind.type;
+        return place.kind.equals(kindIn(position));
     }
 
     private @Nullable Kind kindIn(byte[] position) {
@@ -151,20 +123,22 @@ public final class QueryPart {
     }
 
     /**
-     * Rejects the query if all rows have one other kind that this one is confused with.
+     * Rejects the query if all rows have one other kind.
      *
      * @param positions the unmerged positions of the first and the last of {@link #rowsAfter}
      */
     public void requireFits(String viewName, List<byte[]> positions) {
-        List<Kind> found =
-                positions.stream().map(this::kindIn).filter(Objects::nonNull).toList();
-        if (found.stream().map(Kind::type).distinct().count() == 1
-                && found.stream().anyMatch(place.kind::isConfusedWith)) {
+        List<Kind> found = positions.stream()
+                .map(this::kindIn)
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
+        if (found.size() == 1 && !found.contains(place.kind)) {
             String actual = found.getFirst().description();
             throw new ReplicationException.Rejected("A query of view " + viewName + " has " + place.kind.description()
                     + " as part " + (place.index + 1) + " of the key, but the rows have " + actual
                     + " there. Parts of different kinds are never equal, so it would select all rows or none. Pass "
-                    + actual + ".");
+                    + actual + ". If the view mixes kinds in that part, precede it with a part that names the kind.");
         }
     }
 }

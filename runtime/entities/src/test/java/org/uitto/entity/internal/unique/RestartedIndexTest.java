@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -126,7 +125,8 @@ class RestartedIndexTest {
 
         restartSlowly(email -> email.toLowerCase(Locale.ROOT));
 
-        var refusal = assertThrows(ReplicationException.UniqueUnavailable.class, () -> users().create("new", new User("rare")));
+        var refusal = assertThrows(
+                ReplicationException.UniqueUnavailable.class, () -> users().create("new", new User("rare")));
         assertTrue(refusal.toString().contains("is being checked after a restart"), refusal::toString);
         assertTrue(isChecking());
         assertTrue(users().delete("id-7"), "Only commands that take a key wait");

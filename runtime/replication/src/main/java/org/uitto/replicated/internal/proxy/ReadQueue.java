@@ -196,7 +196,8 @@ final class ReadQueue {
         if (!ready.firstEntry().getValue().element().hasNumber()) {
             nearest.returnIfDue(nowNanos); // Not for a repeated read, which may have been overdue there.
         }
-        String contact = refusals == null ? nearest.contact() : untried(refusals).orElseGet(nearest::contact);
+        String contact =
+                refusals == null ? nearest.contact() : untried(refusals).orElseGet(nearest::contact);
         alternative = refusals == null ? alternative : contact;
         take(minIndex, locator.at(contact), contact, nowNanos).ifPresent(batch -> locator.ask(contact, batch));
     }

@@ -87,7 +87,7 @@ class ViewPagesTest {
 
     private void keepWriting(String id, int count) {
         if (count > 0) {
-            var unused = cluster.client()
+            var _ = cluster.client()
                     .<Integer>ask(id, replyTo -> new Notebook.Write("line", replyTo), TIMEOUT)
                     .thenRun(() -> keepWriting(id, count - 1));
         }

@@ -130,36 +130,25 @@ public final class KeyCodec {
     @SuppressWarnings({"JavaLocalTimeGetNano", "JavaLocalDateTimeGetNano", "JavaPeriodGetDays"
     }) // The rest is written too.
     private static void writeTemporal(Output output, Object part) {
-        if (part instanceof Instant instant) {
-            writeTime(output, INSTANT, instant.getEpochSecond(), instant.getNano());
-        } else if (part instanceof OffsetDateTime time) {
-            writeTemporal(output, time.toInstant());
-        } else if (part instanceof ZonedDateTime time) {
-            writeTemporal(output, time.toInstant());
-        } else if (part instanceof LocalDate date) {
-            writeTime(output, DATE, date.toEpochDay(), 0);
-        } else if (part instanceof LocalTime time) {
-            writeTime(output, TIME, time.toSecondOfDay(), time.getNano());
-        } else if (part instanceof LocalDateTime time) {
-            writeTime(output, DATE_TIME, time.toEpochSecond(ZoneOffset.UTC), time.getNano());
-        } else if (part instanceof Duration duration) {
-            writeTime(output, DURATION, duration.getSeconds(), duration.getNano());
-        } else if (part instanceof Year year) {
-            writeTime(output, YEAR, year.getValue(), 0);
-        } else if (part instanceof YearMonth month) {
-            writeTime(output, YEAR_MONTH, month.getYear(), month.getMonthValue());
-        } else if (part instanceof MonthDay day) {
-            writeTime(output, MONTH_DAY, day.getMonthValue(), day.getDayOfMonth());
-        } else if (part instanceof OffsetTime time) {
-            writeTime(output, OFFSET_TIME, time.toEpochSecond(LocalDate.EPOCH), time.getNano());
-        } else if (part instanceof Period period) {
-            writeTime(output, PERIOD, period.normalized().toTotalMonths(), period.getDays() ^ Integer.MIN_VALUE);
-        } else if (part instanceof FiniteDuration duration) {
-            writeTemporal(output, Duration.ofNanos(duration.toNanos()));
-        } else {
-            throw new IllegalArgumentException(
-                    "A key cannot contain a " + part.getClass().getName()
-                            + ". Use strings, numbers, booleans, enums, UUIDs, null, or the times of java.time.");
+        switch (part) {
+            case Instant instant -> writeTime(output, INSTANT, instant.getEpochSecond(), instant.getNano());
+            case OffsetDateTime time -> writeTemporal(output, time.toInstant());
+            case ZonedDateTime time -> writeTemporal(output, time.toInstant());
+            case LocalDate date -> writeTime(output, DATE, date.toEpochDay(), 0);
+            case LocalTime time -> writeTime(output, TIME, time.toSecondOfDay(), time.getNano());
+            case LocalDateTime time -> writeTime(output, DATE_TIME, time.toEpochSecond(ZoneOffset.UTC), time.getNano());
+            case Duration duration -> writeTime(output, DURATION, duration.getSeconds(), duration.getNano());
+            case Year year -> writeTime(output, YEAR, year.getValue(), 0);
+            case YearMonth month -> writeTime(output, YEAR_MONTH, month.getYear(), month.getMonthValue());
+            case MonthDay day -> writeTime(output, MONTH_DAY, day.getMonthValue(), day.getDayOfMonth());
+            case OffsetTime time -> writeTime(output, OFFSET_TIME, time.toEpochSecond(LocalDate.EPOCH), time.getNano());
+            case Period period ->
+                writeTime(output, PERIOD, period.normalized().toTotalMonths(), period.getDays() ^ Integer.MIN_VALUE);
+            case FiniteDuration duration -> writeTemporal(output, Duration.ofNanos(duration.toNanos()));
+            default ->
+                throw new IllegalArgumentException(
+                        "A key cannot contain a " + part.getClass().getName()
+                                + ". Use strings, numbers, booleans, enums, UUIDs, null, or the times of java.time.");
         }
     }
 

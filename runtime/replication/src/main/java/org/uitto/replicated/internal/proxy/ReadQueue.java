@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.replicated.Consistency;
+import org.uitto.replicated.ReadToken;
 import org.uitto.replicated.internal.protocol.Backoff;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
@@ -116,18 +117,17 @@ final class ReadQueue {
     /** Queues a read. */
     void add(Consistency consistency, PendingCommand read) {
         waitingCount++;
-        if (consistency instanceof Consistency.Local) {
-            queue(0, read);
-        } else if (consistency instanceof Consistency.After after) {
-            read.token(after.token());
-            queue(after.token().index(), read);
-        } else if (consistency instanceof Consistency.Lease) {
-            queue(ReadBatch.BY_LEASE, read);
-        } else if (consistency instanceof Consistency.BoundedStale bounded
-                && isFresh(bounded.atMost(), read.acceptedAtNanos())) {
-            queue(knownIndex.orElseThrow().index(), read);
-        } else {
-            needsIndex.add(read);
+        switch (consistency) {
+            case Consistency.Local _ -> queue(0, read);
+            case Consistency.After(ReadToken token) -> {
+                read.token(token);
+                queue(token.index(), read);
+            }
+            case Consistency.Lease _ -> queue(ReadBatch.BY_LEASE, read);
+            case Consistency.BoundedStale(Duration atMost)
+            when isFresh(atMost, read.acceptedAtNanos()) ->
+                queue(knownIndex.orElseThrow().index(), read);
+            case Consistency.BoundedStale _, Consistency.Linearizable _ -> needsIndex.add(read);
         }
     }
 

@@ -69,11 +69,10 @@ class GuideExamplesTest {
 
         @Override
         protected CommandHandler<Command, Booked, State> commandHandler() {
-            return newCommandHandlerBuilder()
-                    .forAnyState()
-                    .onCommand(Book.class, this::book)
-                    .onCommand(Get.class, (state, get) -> Effect().reply(get.replyTo(), state))
-                    .build();
+            return (state, command) -> switch (command) {
+                case Book book -> book(state, book);
+                case Get get -> Effect().reply(get.replyTo(), state);
+            };
         }
 
         private Effect<Booked, State> book(State state, Book book) {
@@ -109,17 +108,15 @@ class GuideExamplesTest {
 
         @Override
         protected CommandHandler<Command, Changed, Long> commandHandler() {
-            return newCommandHandlerBuilder()
-                    .forAnyState()
-                    .onCommand(
-                            Pay.class,
-                            (_, pay) -> Effect()
-                                    .persist(new Changed(-pay.cents()))
-                                    .thenSend(KEY, pay.to(), new Credit(pay.cents()))
-                                    .thenReply(pay.replyTo(), after -> after))
-                    .onCommand(Credit.class, (_, credit) -> Effect().persist(new Changed(credit.cents())))
-                    .onCommand(Get.class, (balance, get) -> Effect().reply(get.replyTo(), balance))
-                    .build();
+            return (balance, command) -> switch (command) {
+                case Pay pay ->
+                    Effect()
+                            .persist(new Changed(-pay.cents()))
+                            .thenSend(KEY, pay.to(), new Credit(pay.cents()))
+                            .thenReply(pay.replyTo(), after -> after);
+                case Credit credit -> Effect().persist(new Changed(credit.cents()));
+                case Get get -> Effect().reply(get.replyTo(), balance);
+            };
         }
 
         @Override

@@ -429,31 +429,24 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
 
     @Override
     protected EventHandler<Store, Event> eventHandler() {
-        return newEventHandlerBuilder()
-                .forAnyState()
-                .onEvent(Written.class, (state, written) -> TxnExecution.replay(state, written.changes()))
-                .onEvent(DeletionSummaryStarted.class, (state, _) -> state.withReplicatedDeletions())
-                .onEvent(Compacted.class, (state, compacted) -> state.compacted(compacted.revision()))
-                .onEvent(
-                        Granted.class,
-                        (state, granted) ->
-                                state.with(Lease.granted(granted.lease(), granted.ttlSeconds(), state.timeMillis())))
-                .onEvent(KeptAlive.class, (state, kept) -> keptAlive(state, kept.lease()))
-                .onEvent(Revoked.class, (state, revoked) -> {
-                    RevisionBuilder builder = new RevisionBuilder(state);
-                    builder.revoke(revoked.lease());
-                    return builder.build();
-                })
-                .onEvent(
-                        AuthChanged.class,
-                        (state, changed) -> state.with(changed.change().applyTo(state.auth())))
-                .onEvent(
-                        TokensUsed.class,
-                        (state, used) -> state.withTokenUses(used.ids(), used.atMillis(), used.ttlMillis()))
-                .onEvent(Imported.class, (state, imported) -> ImportApplier.apply(state, imported.batch()))
-                .onEvent(Bumped.class, (state, bumped) -> state.bumped(bumped.revision()))
-                .onEvent(TimePassed.class, (state, passed) -> state.advanceTime(passed.millis()))
-                .build();
+        return (state, event) -> switch (event) {
+            case Written written -> TxnExecution.replay(state, written.changes());
+            case DeletionSummaryStarted _ -> state.withReplicatedDeletions();
+            case Compacted compacted -> state.compacted(compacted.revision());
+            case Granted granted ->
+                state.with(Lease.granted(granted.lease(), granted.ttlSeconds(), state.timeMillis()));
+            case KeptAlive kept -> keptAlive(state, kept.lease());
+            case Revoked revoked -> {
+                RevisionBuilder builder = new RevisionBuilder(state);
+                builder.revoke(revoked.lease());
+                yield builder.build();
+            }
+            case AuthChanged changed -> state.with(changed.change().applyTo(state.auth()));
+            case TokensUsed used -> state.withTokenUses(used.ids(), used.atMillis(), used.ttlMillis());
+            case Imported imported -> ImportApplier.apply(state, imported.batch());
+            case Bumped bumped -> state.bumped(bumped.revision());
+            case TimePassed passed -> state.advanceTime(passed.millis());
+        };
     }
 
     private static Store keptAlive(Store state, long id) {

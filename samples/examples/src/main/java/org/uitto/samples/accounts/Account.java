@@ -122,16 +122,15 @@ public final class Account extends ReplicatedBehavior<Account.Command, Account.E
 
     @Override
     protected CommandHandler<Command, Event, State> commandHandler() {
-        return newCommandHandlerBuilder()
-                .forAnyState()
-                .onCommand(Deposit.class, (state, deposit) -> pay(state, deposit.amount(), deposit.replyTo()))
-                .onCommand(Withdraw.class, (state, withdraw) -> pay(state, -withdraw.amount(), withdraw.replyTo()))
-                .onCommand(Send.class, this::send)
-                .onCommand(Credit.class, (_, credit) -> Effect().persist(new Paid(credit.amount())))
-                .onCommand(Receive.class, this::receive)
-                .onCommand(Settle.class, this::settle)
-                .onCommand(Look.class, (state, look) -> Effect().reply(look.replyTo(), state))
-                .build();
+        return (state, command) -> switch (command) {
+            case Deposit deposit -> pay(state, deposit.amount(), deposit.replyTo());
+            case Withdraw withdraw -> pay(state, -withdraw.amount(), withdraw.replyTo());
+            case Send send -> send(state, send);
+            case Credit credit -> Effect().persist(new Paid(credit.amount()));
+            case Receive receive -> receive(state, receive);
+            case Settle settle -> settle(state, settle);
+            case Look look -> Effect().reply(look.replyTo(), state);
+        };
     }
 
     private Effect<Event, State> pay(State state, long amount, ActorRef<StatusReply<Long>> replyTo) {
@@ -182,12 +181,11 @@ public final class Account extends ReplicatedBehavior<Account.Command, Account.E
 
     @Override
     protected EventHandler<State, Event> eventHandler() {
-        return newEventHandlerBuilder()
-                .forAnyState()
-                .onEvent(Paid.class, (state, paid) -> state.paid(paid.amount()))
-                .onEvent(Sent.class, (state, sent) -> state.sent(sent.transfer()))
-                .onEvent(Received.class, (state, received) -> state.received(received.transfer()))
-                .onEvent(Settled.class, (state, settled) -> state.settled(settled.transfer()))
-                .build();
+        return (state, event) -> switch (event) {
+            case Paid paid -> state.paid(paid.amount());
+            case Sent sent -> state.sent(sent.transfer());
+            case Received received -> state.received(received.transfer());
+            case Settled settled -> state.settled(settled.transfer());
+        };
     }
 }

@@ -58,13 +58,11 @@ final class Balances extends JdbcHandler<EventEnvelope<EntityEvent>, Transaction
 
     /** Returns the amount by which an event changes the balance. */
     static long change(Account.Event event) {
-        if (event instanceof Account.Paid paid) {
-            return paid.amount();
-        } else if (event instanceof Account.Sent sent) {
-            return -sent.transfer().amount();
-        } else if (event instanceof Account.Received received) {
-            return received.transfer().amount();
-        }
-        return 0; // A Settled event.
+        return switch (event) {
+            case Account.Paid paid -> paid.amount();
+            case Account.Sent sent -> -sent.transfer().amount();
+            case Account.Received received -> received.transfer().amount();
+            case Account.Settled _ -> 0;
+        };
     }
 }

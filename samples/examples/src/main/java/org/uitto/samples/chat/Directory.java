@@ -84,10 +84,9 @@ final class Directory extends ReplicatedBehavior<Directory.Command, Directory.Ro
 
     @Override
     protected CommandHandler<Command, RoomOpened, Rooms> commandHandler() {
-        return newCommandHandlerBuilder()
-                .forAnyState()
-                .onCommand(OpenRoom.class, this::open)
-                .build();
+        return (state, command) -> switch (command) {
+            case OpenRoom open -> open(state, open);
+        };
     }
 
     private Effect<RoomOpened, Rooms> open(Rooms state, OpenRoom command) {
@@ -104,10 +103,7 @@ final class Directory extends ReplicatedBehavior<Directory.Command, Directory.Ro
 
     @Override
     protected EventHandler<Rooms, RoomOpened> eventHandler() {
-        return newEventHandlerBuilder()
-                .forAnyState()
-                .onEvent(RoomOpened.class, Rooms::and)
-                .build();
+        return Rooms::and;
     }
 
     @Override

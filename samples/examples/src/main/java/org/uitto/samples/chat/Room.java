@@ -119,13 +119,11 @@ final class Room extends ReplicatedBehavior<Room.Command, Room.Posted, RoomState
 
     @Override
     protected CommandHandler<Command, Posted, RoomState> commandHandler() {
-        return newCommandHandlerBuilder()
-                .forAnyState()
-                .onCommand(Post.class, this::post)
-                .onCommand(Here.class, this::here)
-                .onCommand(
-                        HowFar.class, (state, asks) -> Effect().reply(asks.replyTo(), new EndsAt(state.lastSequence())))
-                .build();
+        return (state, command) -> switch (command) {
+            case Post post -> post(state, post);
+            case Here here -> here(here);
+            case HowFar asks -> Effect().reply(asks.replyTo(), new EndsAt(state.lastSequence()));
+        };
     }
 
     private Effect<Posted, RoomState> post(RoomState state, Post post) {
@@ -156,7 +154,7 @@ final class Room extends ReplicatedBehavior<Room.Command, Room.Posted, RoomState
         return ChatText.problem("message", text, MAX_TEXT_LENGTH);
     }
 
-    private Effect<Posted, RoomState> here(RoomState state, Here here) {
+    private Effect<Posted, RoomState> here(Here here) {
         long now = System.nanoTime();
         reports.put(here.node(), new Report(here.names(), now));
         reports.values().removeIf(report -> now - report.atNanos() > PRESENCE_TTL_NANOS);
@@ -171,10 +169,7 @@ final class Room extends ReplicatedBehavior<Room.Command, Room.Posted, RoomState
 
     @Override
     protected EventHandler<RoomState, Posted> eventHandler() {
-        return newEventHandlerBuilder()
-                .forAnyState()
-                .onEvent(Posted.class, RoomState::and)
-                .build();
+        return RoomState::and;
     }
 
     @Override

@@ -57,11 +57,10 @@ public final class Counter extends ReplicatedBehavior<Counter.Command, Counter.A
     /** Command handlers read the state and return an effect; they do not change anything themselves. */
     @Override
     protected CommandHandler<Command, Added, Value> commandHandler() {
-        return newCommandHandlerBuilder()
-                .forAnyState()
-                .onCommand(Add.class, this::add)
-                .onCommand(Get.class, (state, get) -> Effect().reply(get.replyTo(), state))
-                .build();
+        return (state, command) -> switch (command) {
+            case Add add -> add(state, add);
+            case Get get -> Effect().reply(get.replyTo(), state);
+        };
     }
 
     /**
@@ -79,9 +78,6 @@ public final class Counter extends ReplicatedBehavior<Counter.Command, Counter.A
     /** The event handler runs on every node, so it must be deterministic. */
     @Override
     protected EventHandler<Value, Added> eventHandler() {
-        return newEventHandlerBuilder()
-                .forAnyState()
-                .onEvent(Added.class, (state, added) -> new Value(state.value() + added.amount()))
-                .build();
+        return (state, added) -> new Value(state.value() + added.amount());
     }
 }

@@ -84,25 +84,23 @@ public final class KeyedStore extends ReplicatedBehavior<KeyedStore.Command, Key
 
     @Override
     protected CommandHandler<Command, Event, Entries> commandHandler() {
-        return newCommandHandlerBuilder()
-                .forAnyState()
-                .onCommand(Get.class, (state, get) -> Effect().reply(get.replyTo(), new Found(state.get(get.key()))))
-                .onCommand(Put.class, (state, put) -> {
-                    checkFits(state, put.key(), put.value());
-                    return change(state, new Stored(put.key(), put.value()), put.key(), put.replyTo());
-                })
-                .onCommand(Append.class, (state, append) -> {
-                    checkFits(state, append.key(), state.get(append.key()).orElse("") + append.suffix());
-                    return change(state, new Appended(append.key(), append.suffix()), append.key(), append.replyTo());
-                })
-                .onCommand(CompareAndSet.class, this::compareAndSet)
-                .onCommand(
-                        Delete.class,
-                        (state, delete) -> state.get(delete.key()).isEmpty()
-                                ? Effect().reply(delete.replyTo(), new Changed(false))
-                                : change(state, new Deleted(delete.key()), delete.key(), delete.replyTo()))
-                .onCommand(ListKeys.class, (state, list) -> Effect().reply(list.replyTo(), keys(state, list.after())))
-                .build();
+        return (state, command) -> switch (command) {
+            case Get get -> Effect().reply(get.replyTo(), new Found(state.get(get.key())));
+            case Put put -> {
+                checkFits(state, put.key(), put.value());
+                yield change(state, new Stored(put.key(), put.value()), put.key(), put.replyTo());
+            }
+            case Append append -> {
+                checkFits(state, append.key(), state.get(append.key()).orElse("") + append.suffix());
+                yield change(state, new Appended(append.key(), append.suffix()), append.key(), append.replyTo());
+            }
+            case CompareAndSet compare -> compareAndSet(state, compare);
+            case Delete delete ->
+                state.get(delete.key()).isEmpty()
+                        ? Effect().reply(delete.replyTo(), new Changed(false))
+                        : change(state, new Deleted(delete.key()), delete.key(), delete.replyTo());
+            case ListKeys list -> Effect().reply(list.replyTo(), keys(state, list.after()));
+        };
     }
 
     private Effect<Event, Entries> change(Entries state, Event event, String key, ActorRef<Changed> replyTo) {
@@ -150,14 +148,11 @@ public final class KeyedStore extends ReplicatedBehavior<KeyedStore.Command, Key
 
     @Override
     protected EventHandler<Entries, Event> eventHandler() {
-        return newEventHandlerBuilder()
-                .forAnyState()
-                .onEvent(Stored.class, (state, stored) -> state.with(stored.key(), stored.value()))
-                .onEvent(
-                        Appended.class,
-                        (state, appended) -> state.with(
-                                appended.key(), state.get(appended.key()).orElse("") + appended.suffix()))
-                .onEvent(Deleted.class, (state, deleted) -> state.without(deleted.key()))
-                .build();
+        return (state, event) -> switch (event) {
+            case Stored stored -> state.with(stored.key(), stored.value());
+            case Appended appended ->
+                state.with(appended.key(), state.get(appended.key()).orElse("") + appended.suffix());
+            case Deleted deleted -> state.without(deleted.key());
+        };
     }
 }

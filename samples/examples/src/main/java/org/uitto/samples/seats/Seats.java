@@ -71,16 +71,15 @@ public final class Seats extends ReplicatedBehavior<Seats.Command, Seats.Event, 
             implements KryoSerializable {
         private State after(Event event) {
             State next = new State(new TreeMap<>(held), new TreeMap<>(sold), new TreeMap<>(toPrint));
-            if (event instanceof Held hold) {
-                next.held.put(hold.seat(), hold);
-            } else if (event instanceof Freed freed) {
-                next.held.remove(freed.seat());
-            } else if (event instanceof Sold sale) {
-                next.held.remove(sale.seat());
-                next.sold.put(sale.seat(), sale.guest());
-                next.toPrint.put(sale.seat(), sale.guest());
-            } else if (event instanceof Printed printed) {
-                next.toPrint.remove(printed.seat());
+            switch (event) {
+                case Held hold -> next.held.put(hold.seat(), hold);
+                case Freed freed -> next.held.remove(freed.seat());
+                case Sold sale -> {
+                    next.held.remove(sale.seat());
+                    next.sold.put(sale.seat(), sale.guest());
+                    next.toPrint.put(sale.seat(), sale.guest());
+                }
+                case Printed printed -> next.toPrint.remove(printed.seat());
             }
             return next;
         }
@@ -116,14 +115,13 @@ public final class Seats extends ReplicatedBehavior<Seats.Command, Seats.Event, 
 
     @Override
     protected CommandHandler<Command, Event, State> commandHandler() {
-        return newCommandHandlerBuilder()
-                .forAnyState()
-                .onCommand(Hold.class, this::hold)
-                .onCommand(Buy.class, this::buy)
-                .onCommand(ConfirmPrinted.class, (_, done) -> Effect().persist(new Printed(done.seat())))
-                .onCommand(EndHold.class, (_, end) -> Effect().persist(new Freed(end.seat())))
-                .onCommand(Remind.class, (_, _) -> Effect().none().thenRun(this::print))
-                .build();
+        return (state, command) -> switch (command) {
+            case Hold hold -> hold(state, hold);
+            case Buy buy -> buy(state, buy);
+            case ConfirmPrinted done -> Effect().persist(new Printed(done.seat()));
+            case EndHold end -> Effect().persist(new Freed(end.seat()));
+            case Remind _ -> Effect().none().thenRun(this::print);
+        };
     }
 
     private Effect<Event, State> hold(State state, Hold hold) {

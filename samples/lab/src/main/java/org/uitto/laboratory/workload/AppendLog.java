@@ -37,24 +37,15 @@ public final class AppendLog extends ReplicatedBehavior<AppendLog.Command, Appen
 
     @Override
     protected CommandHandler<Command, Appended, Total> commandHandler() {
-        return newCommandHandlerBuilder()
-                .forAnyState()
-                .onCommand(
-                        Append.class,
-                        (_, append) -> Effect()
-                                .persist(new Appended(append.payload()))
-                                .thenReply(append.replyTo(), after -> after))
-                .onCommand(Count.class, (state, count) -> Effect().reply(count.replyTo(), state))
-                .build();
+        return (state, command) -> switch (command) {
+            case Append append ->
+                Effect().persist(new Appended(append.payload())).thenReply(append.replyTo(), after -> after);
+            case Count count -> Effect().reply(count.replyTo(), state);
+        };
     }
 
     @Override
     protected EventHandler<Total, Appended> eventHandler() {
-        return newEventHandlerBuilder()
-                .forAnyState()
-                .onEvent(
-                        Appended.class,
-                        (state, appended) -> new Total(state.appends() + 1, state.bytes() + appended.payload().length))
-                .build();
+        return (state, appended) -> new Total(state.appends() + 1, state.bytes() + appended.payload().length);
     }
 }

@@ -34,25 +34,21 @@ public final class LargeStore extends ReplicatedBehavior<LargeStore.Command, Lar
 
     @Override
     protected CommandHandler<Command, Kept, BlobList> commandHandler() {
-        return newCommandHandlerBuilder()
-                .forAnyState()
-                .onCommand(Keep.class, (state, keep) -> {
-                    if (keep.shelf() < 0 || keep.shelf() > state.count()) {
-                        throw new IllegalArgumentException("Blob index " + keep.shelf()
-                                + " is out of range: the next free index is " + state.count());
-                    }
-                    return Effect()
-                            .persist(new Kept(keep.shelf(), keep.bytes()))
-                            .thenReply(keep.replyTo(), after -> new Held(after.count(), after.byteCount()));
-                })
-                .build();
+        return (state, command) -> switch (command) {
+            case Keep keep -> {
+                if (keep.shelf() < 0 || keep.shelf() > state.count()) {
+                    throw new IllegalArgumentException(
+                            "Blob index " + keep.shelf() + " is out of range: the next free index is " + state.count());
+                }
+                yield Effect()
+                        .persist(new Kept(keep.shelf(), keep.bytes()))
+                        .thenReply(keep.replyTo(), after -> new Held(after.count(), after.byteCount()));
+            }
+        };
     }
 
     @Override
     protected EventHandler<BlobList, Kept> eventHandler() {
-        return newEventHandlerBuilder()
-                .forAnyState()
-                .onEvent(Kept.class, (state, kept) -> state.with(kept.shelf(), kept.bytes()))
-                .build();
+        return (state, kept) -> state.with(kept.shelf(), kept.bytes());
     }
 }

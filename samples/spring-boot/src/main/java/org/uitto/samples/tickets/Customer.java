@@ -28,11 +28,10 @@ final class Customer extends ReplicatedBehavior<Customer.Command, Customer.Charg
 
     @Override
     protected CommandHandler<Command, Charged, Bill> commandHandler() {
-        return newCommandHandlerBuilder()
-                .forAnyState()
-                .onCommand(Charge.class, (_, charge) -> Effect().persist(new Charged(charge.cents())))
-                .onCommand(GetBill.class, (bill, get) -> Effect().reply(get.replyTo(), bill))
-                .build();
+        return (bill, command) -> switch (command) {
+            case Charge charge -> Effect().persist(new Charged(charge.cents()));
+            case GetBill get -> Effect().reply(get.replyTo(), bill);
+        };
     }
 
     @Override

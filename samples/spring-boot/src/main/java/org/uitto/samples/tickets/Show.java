@@ -42,11 +42,10 @@ final class Show extends ReplicatedBehavior<Show.Command, Show.Event, Show.State
 
     @Override
     protected CommandHandler<Command, Event, State> commandHandler() {
-        return newCommandHandlerBuilder()
-                .forAnyState()
-                .onCommand(Open.class, this::open)
-                .onCommand(Book.class, this::book)
-                .build();
+        return (state, command) -> switch (command) {
+            case Open open -> open(state, open);
+            case Book book -> book(state, book);
+        };
     }
 
     private Effect<Event, State> open(State show, Open open) {
@@ -71,12 +70,9 @@ final class Show extends ReplicatedBehavior<Show.Command, Show.Event, Show.State
 
     @Override
     protected EventHandler<State, Event> eventHandler() {
-        return newEventHandlerBuilder()
-                .forAnyState()
-                .onEvent(Opened.class, (_, opened) -> new State(opened.city(), opened.seats(), opened.priceCents()))
-                .onEvent(
-                        Booked.class,
-                        (show, booked) -> new State(show.city(), show.free() - booked.seats(), show.priceCents()))
-                .build();
+        return (show, event) -> switch (event) {
+            case Opened opened -> new State(opened.city(), opened.seats(), opened.priceCents());
+            case Booked booked -> new State(show.city(), show.free() - booked.seats(), show.priceCents());
+        };
     }
 }

@@ -122,10 +122,7 @@ public final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Ta
 
     @Override
     protected EventHandler<Keyspace, CommandsExecuted> eventHandler() {
-        return newEventHandlerBuilder()
-                .forAnyState()
-                .onEvent(CommandsExecuted.class, (state, event) -> event.applyTo(state, setup.commands()))
-                .build();
+        return (state, event) -> event.applyTo(state, setup.commands());
     }
 
     @Override
@@ -160,11 +157,10 @@ public final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Ta
 
     @Override
     protected CommandHandler<Task, CommandsExecuted, Keyspace> commandHandler() {
-        return newCommandHandlerBuilder()
-                .forAnyState()
-                .onCommand(Execute.class, this::execute)
-                .onCommand(RemoveExpired.class, (state, _) -> removeExpired(state))
-                .build();
+        return (state, command) -> switch (command) {
+            case Execute execute -> execute(state, execute);
+            case RemoveExpired _ -> removeExpired(state);
+        };
     }
 
     private Effect<CommandsExecuted, Keyspace> execute(Keyspace state, Execute execute) {

@@ -45,36 +45,38 @@ public record CollectionContents(
         ThirdPartyCollectionType library = ThirdPartyCollectionType.of(value.getClass());
         if (library != null) {
             return library.contents(value);
-        } else if (value instanceof List<?> list) {
-            return sequence(list);
-        } else if (value instanceof Map<?, ?> map) {
-            return new CollectionContents(
-                    map.entrySet(), true, isOrdered(map.entrySet()), !(map instanceof SortedMap), comparatorOf(map));
-        } else if (value instanceof Collection<?> collection) {
-            boolean isHashed = collection instanceof Set && !(collection instanceof SortedSet);
-            return new CollectionContents(collection, false, isOrdered(collection), isHashed, comparatorOf(collection));
-        } else if (value instanceof Object[] array) {
-            return sequence(Arrays.asList(array));
-        } else if (value instanceof AtomicReference<?> reference) {
-            return sequence(Collections.singletonList(reference.get()));
-        } else if (value instanceof Map.Entry<?, ?> entry && ClassModel.isJdk(value.getClass())) {
-            return sequence(Arrays.asList(entry.getKey(), entry.getValue()));
         }
-        return null;
+        return switch (value) {
+            case List<?> list -> sequence(list);
+            case Map<?, ?> map ->
+                new CollectionContents(
+                        map.entrySet(),
+                        true,
+                        isOrdered(map.entrySet()),
+                        !(map instanceof SortedMap),
+                        comparatorOf(map));
+            case Collection<?> collection -> {
+                boolean isHashed = collection instanceof Set && !(collection instanceof SortedSet);
+                yield new CollectionContents(
+                        collection, false, isOrdered(collection), isHashed, comparatorOf(collection));
+            }
+            case Object[] array -> sequence(Arrays.asList(array));
+            case AtomicReference<?> reference -> sequence(Collections.singletonList(reference.get()));
+            case Map.Entry<?, ?> entry
+            when ClassModel.isJdk(value.getClass()) -> sequence(Arrays.asList(entry.getKey(), entry.getValue()));
+            default -> null;
+        };
     }
 
     /** Returns the comparator of a sorted collection or map of the JDK; null for any other, and for the natural order. */
     public static @Nullable Comparator<?> comparatorOf(Object container) {
-        Comparator<?> comparator = null;
-        if (container instanceof SortedMap<?, ?> map) {
-            comparator = map.comparator();
-        } else if (container instanceof SortedSet<?> set) {
-            comparator = set.comparator();
-        } else if (container instanceof PriorityQueue<?> queue) {
-            comparator = queue.comparator();
-        } else if (container instanceof PriorityBlockingQueue<?> queue) {
-            comparator = queue.comparator();
-        }
+        Comparator<?> comparator = switch (container) {
+            case SortedMap<?, ?> map -> map.comparator();
+            case SortedSet<?> set -> set.comparator();
+            case PriorityQueue<?> queue -> queue.comparator();
+            case PriorityBlockingQueue<?> queue -> queue.comparator();
+            default -> null;
+        };
         return Comparator.naturalOrder().equals(comparator) ? null : comparator;
     }
 

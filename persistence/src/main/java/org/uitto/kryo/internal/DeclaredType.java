@@ -48,24 +48,29 @@ public final class DeclaredType {
 
     /** @param variables those whose bounds are included already, because a bound may name its variable */
     private static DeclaredType of(Type type, Set<Type> variables) {
-        if (type instanceof ParameterizedType generic) {
-            return new DeclaredType(
-                    (Class<?>) generic.getRawType(), allOf(generic.getActualTypeArguments(), variables), List.of());
-        } else if (type instanceof GenericArrayType array) {
-            DeclaredType component = of(array.getGenericComponentType(), variables);
-            return new DeclaredType(component.raw.arrayType(), List.of(component), List.of());
-        } else if (type instanceof WildcardType wildcard) {
-            return wildcard.getLowerBounds().length == 0
-                    ? of(wildcard.getUpperBounds()[0], variables)
-                    : new DeclaredType(Object.class, List.of(), allOf(wildcard.getLowerBounds(), variables));
-        } else if (type instanceof TypeVariable<?> variable) {
-            return new DeclaredType(
-                    Object.class,
-                    List.of(),
-                    variables.add(variable) ? allOf(variable.getBounds(), variables) : List.of());
-        }
-        Class<?> plain = (Class<?>) type;
-        return new DeclaredType(plain, plain.isArray() ? List.of(of(plain.getComponentType())) : List.of(), List.of());
+        return switch (type) {
+            case ParameterizedType generic ->
+                new DeclaredType(
+                        (Class<?>) generic.getRawType(), allOf(generic.getActualTypeArguments(), variables), List.of());
+            case GenericArrayType array -> {
+                DeclaredType component = of(array.getGenericComponentType(), variables);
+                yield new DeclaredType(component.raw.arrayType(), List.of(component), List.of());
+            }
+            case WildcardType wildcard ->
+                wildcard.getLowerBounds().length == 0
+                        ? of(wildcard.getUpperBounds()[0], variables)
+                        : new DeclaredType(Object.class, List.of(), allOf(wildcard.getLowerBounds(), variables));
+            case TypeVariable<?> variable ->
+                new DeclaredType(
+                        Object.class,
+                        List.of(),
+                        variables.add(variable) ? allOf(variable.getBounds(), variables) : List.of());
+            default -> {
+                Class<?> plain = (Class<?>) type;
+                yield new DeclaredType(
+                        plain, plain.isArray() ? List.of(of(plain.getComponentType())) : List.of(), List.of());
+            }
+        };
     }
 
     private static List<DeclaredType> allOf(Type[] types, Set<Type> variables) {

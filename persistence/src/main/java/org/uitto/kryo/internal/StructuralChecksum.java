@@ -157,24 +157,24 @@ public final class StructuralChecksum {
     /** The fields of JDK classes are not accessible. One that is compared by identity, such as a lock, is no data. */
     @SuppressWarnings("JavaUtilDate")
     public static long ofJdkValue(Object value) {
-        if (value instanceof Date date) { // Its text depends on the node's time zone.
-            return combine(7, date.getTime());
-        } else if (value instanceof Calendar calendar) {
-            return combine(7, calendar.getTimeInMillis());
-        } else if (value instanceof TimeZone zone) {
-            return ofText(zone.getID());
-        } else if (value instanceof ByteBuffer || value instanceof Double || value instanceof Float) {
-            return combine(8, value.hashCode()); // The text of a floating-point number depends on the JDK's version.
-        }
-        boolean isShownAsText = value instanceof Number
-                || value instanceof CharSequence
-                || value instanceof Currency
-                || value instanceof Pattern
-                || value instanceof Class
-                || value instanceof AtomicBoolean
-                || (ClassModel.of(value.getClass()).overrides("equals")
-                        && ClassModel.of(value.getClass()).overrides("toString"));
-        return isShownAsText ? ofText(value.toString()) : 1;
+        return switch (value) {
+            case Date date -> combine(7, date.getTime()); // Its text depends on the node's time zone.
+            case Calendar calendar -> combine(7, calendar.getTimeInMillis());
+            case TimeZone zone -> ofText(zone.getID());
+            case ByteBuffer _, Double _, Float _ ->
+                combine(8, value.hashCode()); // The text of a floating-point number depends on the JDK's version.
+            default -> {
+                boolean isShownAsText = value instanceof Number
+                        || value instanceof CharSequence
+                        || value instanceof Currency
+                        || value instanceof Pattern
+                        || value instanceof Class
+                        || value instanceof AtomicBoolean
+                        || (ClassModel.of(value.getClass()).overrides("equals")
+                                && ClassModel.of(value.getClass()).overrides("toString"));
+                yield isShownAsText ? ofText(value.toString()) : 1;
+            }
+        };
     }
 
     /** Returns the checksum of a string. */

@@ -212,15 +212,17 @@ public final class ValueBuilder {
     /** Keeps views apart from the results of {@code Set.of} and {@code Map.of}: their Kryo ids differ, and so would state checksums. */
     private static Object newUnmodifiable(Object value, @Nullable Object[] parts) {
         boolean isView = value.getClass().getEnclosingClass() == Collections.class;
-        if (value instanceof Optional) {
-            return Optional.ofNullable(parts[0]);
-        } else if (value instanceof Map) {
-            Map<Object, Object> map = refill(new LinkedHashMap<>(), parts);
-            return isView ? Collections.unmodifiableMap(map) : Map.copyOf(map);
-        } else if (value instanceof Set) {
-            Set<Object> set = refill(new LinkedHashSet<>(), parts);
-            return isView ? Collections.unmodifiableSet(set) : Set.copyOf(set);
-        }
-        return Arrays.stream(parts).toList();
+        return switch (value) {
+            case Optional<?> _ -> Optional.ofNullable(parts[0]);
+            case Map<?, ?> _ -> {
+                Map<Object, Object> map = refill(new LinkedHashMap<>(), parts);
+                yield isView ? Collections.unmodifiableMap(map) : Map.copyOf(map);
+            }
+            case Set<?> _ -> {
+                Set<Object> set = refill(new LinkedHashSet<>(), parts);
+                yield isView ? Collections.unmodifiableSet(set) : Set.copyOf(set);
+            }
+            default -> Arrays.stream(parts).toList();
+        };
     }
 }

@@ -59,28 +59,35 @@ final class ProblemResponses {
     }
 
     private static ResponseEntity<ProblemDetail> of(Throwable failure, boolean isRead) {
+        return switch (failure) {
+            case ReplicationException.IdempotencyKeyReused _ ->
+                response(422, "The idempotency key was already used for a different request.", isRead);
+            case ReplicationException.DuplicateKey duplicate -> {
+                var response = response(409, "The value of " + duplicate.constraint() + " is already in use.", false);
+                Objects.requireNonNull(response.getBody()).setProperty("constraint", duplicate.constraint());
+                yield response;
+            }
+            case ReplicationException.Conflict _ ->
+                response(409, "The data was changed by other requests at the same time.", isRead);
+            case ReplicationException.Refused refused ->
+                response(
+                        409,
+                        refused.reply().orElse("") instanceof StatusReply<?> status
+                                        && status.getError() instanceof ErrorMessage error
+                                ? String.valueOf(error.getMessage())
+                                : "The request is not possible in the present state.",
+                        false);
+            case ReplicationException.AlreadyHandled _ ->
+                response(409, "The request has already taken effect, but its result is not available.", false);
+            default -> serverError(failure, isRead);
+        };
+    }
+
+    private static ResponseEntity<ProblemDetail> serverError(Throwable failure, boolean isRead) {
         String advice = isRead
                 ? ""
                 : " The request may have taken effect, or a part of it. Repeat it only with the same idempotency key.";
-        if (failure instanceof ReplicationException.IdempotencyKeyReused) {
-            return response(422, "The idempotency key was already used for a different request.", isRead);
-        } else if (failure instanceof ReplicationException.DuplicateKey duplicate) {
-            var response = response(409, "The value of " + duplicate.constraint() + " is already in use.", false);
-            Objects.requireNonNull(response.getBody()).setProperty("constraint", duplicate.constraint());
-            return response;
-        } else if (failure instanceof ReplicationException.Conflict) {
-            return response(409, "The data was changed by other requests at the same time.", isRead);
-        } else if (failure instanceof ReplicationException.Refused refused) {
-            return response(
-                    409,
-                    refused.reply().orElse("") instanceof StatusReply<?> status
-                                    && status.getError() instanceof ErrorMessage error
-                            ? String.valueOf(error.getMessage())
-                            : "The request is not possible in the present state.",
-                    false);
-        } else if (failure instanceof ReplicationException.AlreadyHandled) {
-            return response(409, "The request has already taken effect, but its result is not available.", false);
-        } else if (!(failure instanceof ReplicationException known && known.isWithoutEffect())) {
+        if (!(failure instanceof ReplicationException known && known.isWithoutEffect())) {
             return response(504, "The request timed out." + advice, isRead);
         } else if (failure instanceof ReplicationException.MemoryLimitReached) {
             return response(507, "The service has no space for the request." + advice, isRead);

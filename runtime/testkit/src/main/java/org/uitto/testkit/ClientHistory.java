@@ -71,22 +71,25 @@ public record ClientHistory(List<String> lines, int okCount, int failCount, int 
     }
 
     private static void describe(StringBuilder line, Input input, @Nullable String result) {
-        if (input instanceof Put put) {
-            line.append(",\"value\":").append(quoted(put.value()));
-        } else if (input instanceof Append append) {
-            line.append(",\"value\":").append(quoted(append.suffix()));
-        } else if (input instanceof Cas cas) {
-            line.append(",\"value\":").append(quoted(cas.value()));
-            line.append(",\"expect\":").append(quoted(cas.expected()));
-            if (result != null) {
-                line.append(",\"ok\":").append(result.equals(RegisterModel.SET));
+        switch (input) {
+            case Put put -> line.append(",\"value\":").append(quoted(put.value()));
+            case Append append -> line.append(",\"value\":").append(quoted(append.suffix()));
+            case Cas cas -> {
+                line.append(",\"value\":").append(quoted(cas.value()));
+                line.append(",\"expect\":").append(quoted(cas.expected()));
+                if (result != null) {
+                    line.append(",\"ok\":").append(result.equals(RegisterModel.SET));
+                }
             }
-        } else if (input instanceof Get && result != null) {
-            boolean found = !result.equals(RegisterModel.ABSENT);
-            line.append(",\"found\":").append(found);
-            if (found) {
-                line.append(",\"value\":").append(quoted(result));
+            case Get _
+            when result != null -> {
+                boolean found = !result.equals(RegisterModel.ABSENT);
+                line.append(",\"found\":").append(found);
+                if (found) {
+                    line.append(",\"value\":").append(quoted(result));
+                }
             }
+            case Get _, RegisterModel.Delete _ -> {}
         }
     }
 

@@ -41,17 +41,16 @@ public final class RegisterModel implements SequentialModel<String, RegisterMode
 
     @Override
     public Step<String, String> apply(String state, Input input) {
-        if (input instanceof Put put) {
-            return new Step<>(put.value(), put.value());
-        } else if (input instanceof Delete) {
-            return new Step<>(ABSENT, ABSENT);
-        } else if (input instanceof Append append) {
-            String value = state + append.suffix();
-            return new Step<>(value, value);
-        } else if (input instanceof Cas cas) {
-            return state.equals(cas.expected()) ? new Step<>(cas.value(), SET) : new Step<>(state, NOT_SET);
-        }
-        return new Step<>(state, state);
+        return switch (input) {
+            case Put put -> new Step<>(put.value(), put.value());
+            case Delete _ -> new Step<>(ABSENT, ABSENT);
+            case Append append -> {
+                String value = state + append.suffix();
+                yield new Step<>(value, value);
+            }
+            case Cas cas -> state.equals(cas.expected()) ? new Step<>(cas.value(), SET) : new Step<>(state, NOT_SET);
+            case Get _ -> new Step<>(state, state);
+        };
     }
 
     @Override

@@ -128,21 +128,26 @@ public abstract class RootCommand {
 
     private static int explain(Exception failure, CommandLine command) {
         Throwable cause = StageFailures.causeOf(failure);
-        if (cause instanceof BrokenPipeException) {
-            return ExitCode.FAILED;
-        } else if (cause instanceof SettingsRefused) {
-            command.getErr().println(cause.getMessage());
-            return ExitCode.REFUSED;
-        } else if (cause instanceof ReplicationException replication) {
-            command.getErr().println(describe(replication));
-            return ExitCode.of(replication);
-        }
-        if (cause instanceof TimeoutException) { // Often includes the last output of the nodes.
-            LinePrinter.lines(command.getErr(), "Failed: " + cause);
-        } else {
-            command.getErr().println("Failed: " + cause);
-        }
-        return ExitCode.FAILED;
+        return switch (cause) {
+            case BrokenPipeException _ -> ExitCode.FAILED;
+            case SettingsRefused _ -> {
+                command.getErr().println(cause.getMessage());
+                yield ExitCode.REFUSED;
+            }
+            case ReplicationException replication -> {
+                command.getErr().println(describe(replication));
+                yield ExitCode.of(replication);
+            }
+            case TimeoutException _ -> {
+                // Often includes the last output of the nodes.
+                LinePrinter.lines(command.getErr(), "Failed: " + cause);
+                yield ExitCode.FAILED;
+            }
+            default -> {
+                command.getErr().println("Failed: " + cause);
+                yield ExitCode.FAILED;
+            }
+        };
     }
 
     private static String describe(ReplicationException failure) {

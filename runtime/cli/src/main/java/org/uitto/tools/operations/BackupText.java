@@ -149,14 +149,17 @@ final class BackupText {
 
     /** Describes why a file could not be read or written. */
     static String reason(@Nullable Throwable failure) {
-        if (failure instanceof AccessDeniedException denied) {
-            return denied.getFile() + ": permission denied for user " + System.getProperty("user.name") + ".";
-        } else if (failure instanceof FileSystemException file) {
-            return file.getFile() + ": "
-                    + (file.getReason() == null ? file.getClass().getSimpleName() : file.getReason()) + ".";
-        } else if (failure instanceof IOException && !(failure instanceof UnusableBackupException)) {
-            return "The file can't be read or written: " + failure.getMessage() + ". Is the disk full?";
-        }
-        return failure == null ? "" : String.valueOf(failure.getMessage());
+        return switch (failure) {
+            case null -> "";
+            case AccessDeniedException denied ->
+                denied.getFile() + ": permission denied for user " + System.getProperty("user.name") + ".";
+            case FileSystemException file ->
+                file.getFile() + ": "
+                        + (file.getReason() == null ? file.getClass().getSimpleName() : file.getReason()) + ".";
+            case IOException _
+            when !(failure instanceof UnusableBackupException) ->
+                "The file can't be read or written: " + failure.getMessage() + ". Is the disk full?";
+            default -> String.valueOf(failure.getMessage());
+        };
     }
 }

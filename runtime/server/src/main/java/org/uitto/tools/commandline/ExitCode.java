@@ -23,11 +23,11 @@ public final class ExitCode {
 
     /** Returns the exit code for {@code failure}. */
     public static int of(ReplicationException failure) {
-        if (failure instanceof ReplicationException.NotLeader) {
-            return NO_LEADER;
-        } else if (failure instanceof ReplicationException.Overloaded) {
-            return OVERLOADED;
-        }
-        return failure instanceof ReplicationException.UnknownOutcome ? UNKNOWN : FAILED;
+        return switch (failure) {
+            case ReplicationException.NotLeader _ -> NO_LEADER;
+            case ReplicationException.Overloaded _ -> OVERLOADED;
+            case ReplicationException.UnknownOutcome _ -> UNKNOWN;
+            case ReplicationException.Rejected _ -> FAILED;
+        };
     }
 }

@@ -88,29 +88,22 @@ final class AccessRules {
             return;
         }
         Access access = caller.access(state.auth());
-        if (request instanceof RangeRequest range) {
-            access.checkRead(range.getKey(), range.getRangeEnd());
-        } else if (request instanceof TxnRequest txn) {
-            access.check(txn, _ -> List.of()); // The store checks the leases of puts.
-        } else if (request instanceof LeaseTimeToLiveRequest lease) {
-            access.checkUser();
-            if (lease.getKeys()) {
-                keysOf(state, lease.getID()).forEach(key -> access.checkRead(key, ByteString.EMPTY));
+        switch (request) {
+            case RangeRequest range -> access.checkRead(range.getKey(), range.getRangeEnd());
+            case TxnRequest txn -> access.check(txn, _ -> List.of()); // The store checks the leases of puts.
+            case LeaseTimeToLiveRequest lease -> {
+                access.checkUser();
+                if (lease.getKeys()) {
+                    keysOf(state, lease.getID()).forEach(key -> access.checkRead(key, ByteString.EMPTY));
+                }
             }
-        } else if (request instanceof LeaseLeasesRequest) {
-            access.checkUser();
-        } else if (request instanceof LockRequest lock) {
-            checkQueue(access, lock.getName());
-        } else if (request instanceof CampaignRequest campaign) {
-            checkQueue(access, campaign.getName());
-        } else if (request instanceof LeaderRequest leader) {
-            checkQueue(access, leader.getName());
-        } else if (request instanceof AuthUserGetRequest user) {
-            access.checkIs(user.getName());
-        } else if (request instanceof AuthRoleGetRequest role) {
-            access.checkHas(role.getRole());
-        } else {
-            access.checkRoot();
+            case LeaseLeasesRequest _ -> access.checkUser();
+            case LockRequest lock -> checkQueue(access, lock.getName());
+            case CampaignRequest campaign -> checkQueue(access, campaign.getName());
+            case LeaderRequest leader -> checkQueue(access, leader.getName());
+            case AuthUserGetRequest user -> access.checkIs(user.getName());
+            case AuthRoleGetRequest role -> access.checkHas(role.getRole());
+            default -> access.checkRoot();
         }
     }
 
@@ -122,19 +115,22 @@ final class AccessRules {
 
     /** Checks a command on the leader. */
     static void checkCommand(Access access, Store state, RevisionedStore.Command command) {
-        if (command instanceof RevisionedStore.Put put) {
-            access.check(put.request(), lease -> keysOf(state, lease));
-        } else if (command instanceof RevisionedStore.Write write) {
-            Set<Long> checked = new HashSet<>(); // Many puts can share a lease with many keys.
-            access.check(write.request(), lease -> checked.add(lease) ? keysOf(state, lease) : List.of());
-        } else if (command instanceof RevisionedStore.Grant) {
-            access.checkUser();
-        } else if (command instanceof RevisionedStore.KeepAlive keepAlive) {
-            access.checkWrite(keysOf(state, keepAlive.lease()));
-        } else if (command instanceof RevisionedStore.Revoke revoke) {
-            access.checkWrite(keysOf(state, revoke.lease()));
-        } else {
-            access.checkRoot();
+        switch (command) {
+            case RevisionedStore.Put put -> access.check(put.request(), lease -> keysOf(state, lease));
+            case RevisionedStore.Write write -> {
+                Set<Long> checked = new HashSet<>(); // Many puts can share a lease with many keys.
+                access.check(write.request(), lease -> checked.add(lease) ? keysOf(state, lease) : List.of());
+            }
+            case RevisionedStore.Grant _ -> access.checkUser();
+            case RevisionedStore.KeepAlive keepAlive -> access.checkWrite(keysOf(state, keepAlive.lease()));
+            case RevisionedStore.Revoke revoke -> access.checkWrite(keysOf(state, revoke.lease()));
+            case RevisionedStore.Compact _,
+                    RevisionedStore.ChangeAuth _,
+                    RevisionedStore.Authenticated _,
+                    RevisionedStore.Import _,
+                    RevisionedStore.RenewTokens _,
+                    RevisionedStore.Locate _,
+                    RevisionedStore.Tick _ -> access.checkRoot();
         }
     }
 

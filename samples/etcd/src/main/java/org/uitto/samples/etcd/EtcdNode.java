@@ -343,18 +343,14 @@ final class EtcdNode {
 
     private static RuntimeException toEtcdError(Throwable failure) {
         Throwable cause = StageFailures.causeOf(failure);
-        if (cause instanceof TimeoutException || cause instanceof ReplicationException.UnknownOutcome) {
-            return EtcdError.TIMEOUT.refusal();
-        } else if (cause instanceof ReplicationException.NotLeader) {
-            return EtcdError.NO_LEADER.refusal();
-        } else if (cause instanceof ReplicationException.Overloaded) {
-            return EtcdError.TOO_MANY_REQUESTS.refusal();
-        } else if (cause
-                instanceof
-                ReplicationException
-                        .Rejected) { // The store's handlers reject with etcd errors, so only the size limit gets here.
-            return EtcdError.REQUEST_TOO_LARGE.refusal();
-        }
-        return new CompletionException(cause);
+        return switch (cause) {
+            case TimeoutException _, ReplicationException.UnknownOutcome _ -> EtcdError.TIMEOUT.refusal();
+            case ReplicationException.NotLeader _ -> EtcdError.NO_LEADER.refusal();
+            case ReplicationException.Overloaded _ -> EtcdError.TOO_MANY_REQUESTS.refusal();
+            case ReplicationException.Rejected _ ->
+                // The store's handlers reject with etcd errors, so only the size limit gets here.
+                EtcdError.REQUEST_TOO_LARGE.refusal();
+            default -> new CompletionException(cause);
+        };
     }
 }

@@ -71,15 +71,15 @@ final class GrpcReplies {
     /** Converts {@code failure} to a gRPC status. */
     static StatusRuntimeException failure(Throwable failure) {
         Throwable cause = StageFailures.causeOf(failure);
-        if (cause instanceof EtcdError.Refusal refusal) {
-            return refusal.error().status().asRuntimeException();
-        } else if (cause instanceof StatusRuntimeException status) {
-            return status;
-        } else if (cause instanceof CancellationException) { // The caller has cancelled the request.
-            return Status.CANCELLED.asRuntimeException();
-        }
-        LOG.error("etcd request failed", cause);
-        return Status.INTERNAL.withDescription(cause.toString()).asRuntimeException();
+        return switch (cause) {
+            case EtcdError.Refusal refusal -> refusal.error().status().asRuntimeException();
+            case StatusRuntimeException status -> status;
+            case CancellationException _ -> Status.CANCELLED.asRuntimeException(); // By the caller.
+            default -> {
+                LOG.error("etcd request failed", cause);
+                yield Status.INTERNAL.withDescription(cause.toString()).asRuntimeException();
+            }
+        };
     }
 
     /** Converts an etcd message to the equivalent generated class of another library. */

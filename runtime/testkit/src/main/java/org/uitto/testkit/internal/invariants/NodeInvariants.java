@@ -266,12 +266,14 @@ public final class NodeInvariants implements NodeObserver {
     }
 
     private void recordMutation(LogMutation mutation) {
-        if (mutation instanceof EntriesAppended recordMutation) {
-            groupLog.checkAppend(node, recordMutation);
-        } else if (mutation instanceof PrefixCompacted) {
-            group.countCompaction();
-        } else if (mutation instanceof SnapshotInstalled) {
-            group.countInstallation();
+        switch (mutation) {
+            case EntriesAppended appended -> groupLog.checkAppend(node, appended);
+            case PrefixCompacted _ -> group.countCompaction();
+            case SnapshotInstalled _ -> group.countInstallation();
+            case LogMutation.Started _,
+                    LogMutation.StorageSaved _,
+                    LogMutation.TermAndVoteSaved _,
+                    LogMutation.LogDiscarded _ -> {}
         }
     }
 
@@ -323,35 +325,54 @@ public final class NodeInvariants implements NodeObserver {
                 node,
                 message,
                 durable);
-        if (message instanceof AppendEntriesReply reply && reply.outcome() instanceof Matched matched) {
-            // An entry that was acknowledged in an earlier term may have been replaced since, in the same write that
-            // stored it.
-            sink.require(
-                    reply.term() < term || matched.matchIndex() <= durableLast.index(),
-                    "A follower acknowledged an entry before it was on disk",
-                    node,
-                    matched,
-                    durableLast);
-            checkAcknowledgedEntry(reply.term(), matched.matchIndex());
-        } else if (message instanceof RequestVoteReply vote && vote.granted()) {
-            sink.require(!isRejoining, "A node voted while it was still rejoining after a loss of data", node, vote);
-            sink.require(
-                    durable.term() > vote.term()
-                            || (durable.term() == vote.term()
-                                    && durable.votedFor().isPresent()),
-                    "A node granted a vote before the vote was on disk",
-                    node,
-                    vote,
-                    durable);
-        } else if (message instanceof RequestVote request) {
-            sink.require(
-                    durable.term() > request.term()
-                            || (durable.term() == request.term()
-                                    && durable.votedFor().filter(node::equals).isPresent()),
-                    "A candidate requested votes before its own vote was on disk",
-                    node,
-                    request,
-                    durable);
+        switch (message) {
+            case AppendEntriesReply reply
+            when reply.outcome() instanceof Matched matched -> {
+                // An entry that was acknowledged in an earlier term may have been replaced since, in the same
+                // write that stored it.
+                sink.require(
+                        reply.term() < term || matched.matchIndex() <= durableLast.index(),
+                        "A follower acknowledged an entry before it was on disk",
+                        node,
+                        matched,
+                        durableLast);
+                checkAcknowledgedEntry(reply.term(), matched.matchIndex());
+            }
+            case RequestVoteReply vote
+            when vote.granted() -> {
+                sink.require(
+                        !isRejoining, "A node voted while it was still rejoining after a loss of data", node, vote);
+                sink.require(
+                        durable.term() > vote.term()
+                                || (durable.term() == vote.term()
+                                        && durable.votedFor().isPresent()),
+                        "A node granted a vote before the vote was on disk",
+                        node,
+                        vote,
+                        durable);
+            }
+            case RequestVote request ->
+                sink.require(
+                        durable.term() > request.term()
+                                || (durable.term() == request.term()
+                                        && durable.votedFor()
+                                                .filter(node::equals)
+                                                .isPresent()),
+                        "A candidate requested votes before its own vote was on disk",
+                        node,
+                        request,
+                        durable);
+            case AppendEntriesReply _,
+                    RequestVoteReply _,
+                    PeerMessage.RequestPreVote _,
+                    PeerMessage.RequestPreVoteReply _,
+                    PeerMessage.AppendEntries _,
+                    PeerMessage.InstallSnapshot _,
+                    PeerMessage.Heartbeat _,
+                    PeerMessage.HeartbeatReply _,
+                    PeerMessage.TimeoutNow _,
+                    PeerMessage.Hello _,
+                    PeerMessage.HelloReply _ -> {}
         }
     }
 }

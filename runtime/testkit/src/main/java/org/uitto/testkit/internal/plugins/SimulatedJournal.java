@@ -115,14 +115,12 @@ final class SimulatedJournal extends AsyncWriteJournal {
     }
 
     private static @Nullable ActorRef requesterOf(Object message) {
-        if (message instanceof JournalProtocol.WriteMessages write) {
-            return write.persistentActor();
-        } else if (message instanceof JournalProtocol.DeleteMessagesTo delete) {
-            return delete.persistentActor();
-        } else if (message instanceof JournalProtocol.ReplayMessages replay) {
-            return replay.persistentActor();
-        }
-        return null;
+        return switch (message) {
+            case JournalProtocol.WriteMessages write -> write.persistentActor();
+            case JournalProtocol.DeleteMessagesTo delete -> delete.persistentActor();
+            case JournalProtocol.ReplayMessages replay -> replay.persistentActor();
+            default -> null;
+        };
     }
 
     private PersistentRepr toStored(PersistentRepr event) {

@@ -208,19 +208,17 @@ final class HashChain extends ReplicatedBehavior<HashChain.Command, HashChain.Ev
     protected CommandHandler<Command, Event, State> commandHandler() {
         return (state, command) -> {
             int history = observer.onCommand(command);
-            if (command instanceof Command.Append append) {
-                return onAppend(state.version(), append);
-            } else if (command instanceof Command.Read read) {
-                return Effect().reply(read.replyTo(), state.version());
-            } else if (command instanceof Command.Inspect inspect) {
-                return Effect().reply(inspect.replyTo(), state);
-            } else if (command instanceof Command.Note note) {
-                Event event = new Event.Noted(note.id(), state.version(), note.note());
-                return Effect().persist(event).thenReply(note.replyTo(), _ -> new Receipt(event, history));
-            } else if (command instanceof Command.Tick) {
-                return Effect().persist(new Event.Noted(TICK, state.version(), ""));
-            }
-            return Effect().persist(new Event.Expired(((Command.Expire) command).id(), state.version()));
+            return switch (command) {
+                case Command.Append append -> onAppend(state.version(), append);
+                case Command.Read read -> Effect().reply(read.replyTo(), state.version());
+                case Command.Inspect inspect -> Effect().reply(inspect.replyTo(), state);
+                case Command.Note note -> {
+                    Event event = new Event.Noted(note.id(), state.version(), note.note());
+                    yield Effect().persist(event).thenReply(note.replyTo(), _ -> new Receipt(event, history));
+                }
+                case Command.Tick _ -> Effect().persist(new Event.Noted(TICK, state.version(), ""));
+                case Command.Expire expire -> Effect().persist(new Event.Expired(expire.id(), state.version()));
+            };
         };
     }
 

@@ -81,45 +81,52 @@ record TraceMessage(
     static @org.jspecify.annotations.Nullable TraceMessage of(
             PeerMessage message, String from, String to, boolean stale) {
         long term = message.term();
-        if (message instanceof RequestVote vote) {
-            return new TraceMessage(
-                    Type.VOTE,
-                    term,
-                    from,
-                    to,
-                    0,
-                    vote.lastLog().term(),
-                    vote.lastLog().index(),
-                    0,
-                    false,
-                    0);
-        } else if (message instanceof RequestVoteReply reply) {
-            return new TraceMessage(Type.VOTE_RESP, term, from, to, 0, 0, 0, 0, !reply.granted(), 0);
-        } else if (message instanceof AppendEntries append) {
-            int count = append.batches().stream()
-                    .mapToInt(batch -> batch.payloads().count())
-                    .sum();
-            long commit = Math.min(append.commitIndex(), append.lastIndex());
-            return new TraceMessage(
-                    Type.APP,
-                    term,
-                    from,
-                    to,
-                    count,
-                    append.prev().term(),
-                    append.prev().index(),
-                    commit,
-                    false,
-                    0);
-        } else if (message instanceof Heartbeat heartbeat) {
-            return new TraceMessage(Type.HEARTBEAT, term, from, to, 0, 0, 0, heartbeat.commitIndex(), false, 0);
-        } else if (message instanceof HeartbeatReply) {
-            Type type = stale ? Type.APP_RESP : Type.HEARTBEAT_RESP;
-            return new TraceMessage(type, term, from, to, 0, 0, 0, 0, stale, 0);
-        } else if (message instanceof AppendEntriesReply reply) {
-            return ofReply(reply, from, to);
-        }
-        return null;
+        return switch (message) {
+            case RequestVote vote ->
+                new TraceMessage(
+                        Type.VOTE,
+                        term,
+                        from,
+                        to,
+                        0,
+                        vote.lastLog().term(),
+                        vote.lastLog().index(),
+                        0,
+                        false,
+                        0);
+            case RequestVoteReply reply ->
+                new TraceMessage(Type.VOTE_RESP, term, from, to, 0, 0, 0, 0, !reply.granted(), 0);
+            case AppendEntries append -> {
+                int count = append.batches().stream()
+                        .mapToInt(batch -> batch.payloads().count())
+                        .sum();
+                long commit = Math.min(append.commitIndex(), append.lastIndex());
+                yield new TraceMessage(
+                        Type.APP,
+                        term,
+                        from,
+                        to,
+                        count,
+                        append.prev().term(),
+                        append.prev().index(),
+                        commit,
+                        false,
+                        0);
+            }
+            case Heartbeat heartbeat ->
+                new TraceMessage(Type.HEARTBEAT, term, from, to, 0, 0, 0, heartbeat.commitIndex(), false, 0);
+            case HeartbeatReply _ -> {
+                Type type = stale ? Type.APP_RESP : Type.HEARTBEAT_RESP;
+                yield new TraceMessage(type, term, from, to, 0, 0, 0, 0, stale, 0);
+            }
+            case AppendEntriesReply reply -> ofReply(reply, from, to);
+            case PeerMessage.RequestPreVote _,
+                    PeerMessage.RequestPreVoteReply _,
+                    PeerMessage.InstallSnapshot _,
+                    PeerMessage.TimeoutNow _,
+                    PeerMessage.Hello _,
+                    PeerMessage.HelloReply _ -> null;
+        };
     }
 
     private static TraceMessage ofReply(AppendEntriesReply reply, String from, String to) {

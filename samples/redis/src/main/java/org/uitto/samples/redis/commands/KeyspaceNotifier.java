@@ -260,14 +260,13 @@ public final class KeyspaceNotifier {
     }
 
     private static char classOf(Value value) {
-        if (value instanceof RedisList) {
-            return 'l';
-        } else if (value instanceof RedisSet) {
-            return 's';
-        } else if (value instanceof Hash) {
-            return 'h';
-        }
-        return value instanceof RedisSortedSet ? 'z' : '$';
+        return switch (value) {
+            case RedisList _ -> 'l';
+            case RedisSet _ -> 's';
+            case Hash _ -> 'h';
+            case RedisSortedSet _ -> 'z';
+            default -> '$';
+        };
     }
 
     private void publish(char eventClass, String event, Access access) {

@@ -118,16 +118,16 @@ public final class SortCommands {
     }
 
     private static List<Bytes> elements(Value value) {
-        if (value instanceof RedisList items) {
-            return new ArrayList<>(items.all());
-        } else if (value instanceof RedisSet members) {
-            return new ArrayList<>(members.listed());
-        } else if (value instanceof RedisSortedSet scores) {
-            List<Bytes> all = new ArrayList<>();
-            scores.inOrder().forEach(each -> all.add(each.getKey().member()));
-            return all;
-        }
-        throw RedisError.wrongType();
+        return switch (value) {
+            case RedisList items -> new ArrayList<>(items.all());
+            case RedisSet members -> new ArrayList<>(members.listed());
+            case RedisSortedSet scores -> {
+                List<Bytes> all = new ArrayList<>();
+                scores.inOrder().forEach(each -> all.add(each.getKey().member()));
+                yield all;
+            }
+            default -> throw RedisError.wrongType();
+        };
     }
 
     private void sort(List<Bytes> elements) {

@@ -41,31 +41,47 @@ public final class ReplyWriter {
 
     /** Returns the approximate size of the encoded reply, without encoding it. */
     public static long estimateBytes(Reply reply) {
-        if (reply instanceof Reply.Encoded encoded) {
-            return encoded.bytes().length();
-        } else if (reply instanceof Reply.Bulk bulk) {
-            return (long) FRAMING_BYTES + bulk.value().length();
-        } else if (reply instanceof Reply.Simple simple) {
-            return (long) FRAMING_BYTES + simple.text().length();
-        } else if (reply instanceof Reply.Error error) {
-            return (long) FRAMING_BYTES + error.text().length();
-        }
-        long bytes = FRAMING_BYTES;
-        for (Reply element : elementsOf(reply)) {
-            bytes += estimateBytes(element);
-        }
-        return bytes;
+        return switch (reply) {
+            case Reply.Encoded encoded -> encoded.bytes().length();
+            case Reply.Bulk bulk -> (long) FRAMING_BYTES + bulk.value().length();
+            case Reply.Simple simple -> (long) FRAMING_BYTES + simple.text().length();
+            case Reply.Error error -> (long) FRAMING_BYTES + error.text().length();
+            case Reply.Number _,
+                    Reply.Null _,
+                    Reply.Array _,
+                    Reply.Map _,
+                    Reply.Set _,
+                    Reply.Pairs _,
+                    Reply.Real _,
+                    Reply.Verbatim _,
+                    Reply.Push _,
+                    Reply.Waiting _ -> {
+                long bytes = FRAMING_BYTES;
+                for (Reply element : elementsOf(reply)) {
+                    bytes += estimateBytes(element);
+                }
+                yield bytes;
+            }
+        };
     }
 
     static List<Reply> elementsOf(Reply reply) {
-        if (reply instanceof Reply.Array array) {
-            return array.elements();
-        } else if (reply instanceof Reply.Map map) {
-            return map.elements();
-        } else if (reply instanceof Reply.Set set) {
-            return set.elements();
-        }
-        return reply instanceof Reply.Pairs pairs ? pairs.elements() : List.of();
+        return switch (reply) {
+            case Reply.Array array -> array.elements();
+            case Reply.Map map -> map.elements();
+            case Reply.Set set -> set.elements();
+            case Reply.Pairs pairs -> pairs.elements();
+            case Reply.Simple _,
+                    Reply.Error _,
+                    Reply.Number _,
+                    Reply.Bulk _,
+                    Reply.Null _,
+                    Reply.Real _,
+                    Reply.Verbatim _,
+                    Reply.Push _,
+                    Reply.Encoded _,
+                    Reply.Waiting _ -> List.of();
+        };
     }
 
     /** Encodes a reply after the earlier ones. */
@@ -84,54 +100,41 @@ public final class ReplyWriter {
     }
 
     private void write(Reply reply) {
-        if (reply instanceof Reply.Simple simple) {
-            line('+', oneLine(simple.text()));
-        } else if (reply instanceof Reply.Error error) {
-            line('-', oneLine(error.text()));
-        } else if (reply instanceof Reply.Number number) {
-            line(':', Long.toString(number.value()));
-        } else if (reply instanceof Reply.Bulk bulk) {
-            bulk(bulk.value());
-        } else if (reply instanceof Reply.Null nothing) {
-            add(Bytes.of(isResp3 ? "_\r\n" : nothing.isArray() ? "*-1\r\n" : "$-1\r\n"));
-        } else if (reply instanceof Reply.Array array) {
-            all('*', array.elements().size(), array.elements());
-        } else if (reply instanceof Reply.Map map) {
-            int size = map.elements().size();
-            all(isResp3 ? '%' : '*', isResp3 ? size / 2 : size, map.elements());
-        } else if (reply instanceof Reply.Set set) {
-            all(isResp3 ? '~' : '*', set.elements().size(), set.elements());
-        } else if (reply instanceof Reply.Push push) {
-            all(isResp3 ? '>' : '*', push.elements().size(), push.elements());
-        } else if (reply instanceof Reply.Encoded encoded) {
-            add(encoded.bytes());
-        } else {
-            writeLessCommon(reply);
-        }
-    }
-
-    private void writeLessCommon(Reply reply) {
-        if (reply instanceof Reply.Pairs pairs) {
-            pairs(pairs.elements(), pairs.isMap());
-        } else if (reply instanceof Reply.Real real) {
-            String text = Numbers.text(real.value());
-            if (isResp3) {
-                line(',', text);
-            } else {
-                bulk(Bytes.of(text));
+        switch (reply) {
+            case Reply.Simple simple -> line('+', oneLine(simple.text()));
+            case Reply.Error error -> line('-', oneLine(error.text()));
+            case Reply.Number number -> line(':', Long.toString(number.value()));
+            case Reply.Bulk bulk -> bulk(bulk.value());
+            case Reply.Null nothing -> add(Bytes.of(isResp3 ? "_\r\n" : nothing.isArray() ? "*-1\r\n" : "$-1\r\n"));
+            case Reply.Array array -> all('*', array.elements().size(), array.elements());
+            case Reply.Map map -> {
+                int size = map.elements().size();
+                all(isResp3 ? '%' : '*', isResp3 ? size / 2 : size, map.elements());
             }
-        } else if (reply instanceof Reply.Verbatim verbatim) {
-            Bytes text = Bytes.of(verbatim.text());
-            if (isResp3) {
-                line('=', Integer.toString(text.length() + 4));
-                add(Bytes.of("txt:"));
-                add(text);
-                add(Bytes.of("\r\n"));
-            } else {
-                bulk(text);
+            case Reply.Set set -> all(isResp3 ? '~' : '*', set.elements().size(), set.elements());
+            case Reply.Push push -> all(isResp3 ? '>' : '*', push.elements().size(), push.elements());
+            case Reply.Encoded encoded -> add(encoded.bytes());
+            case Reply.Pairs pairs -> pairs(pairs.elements(), pairs.isMap());
+            case Reply.Real real -> {
+                String text = Numbers.text(real.value());
+                if (isResp3) {
+                    line(',', text);
+                } else {
+                    bulk(Bytes.of(text));
+                }
             }
-        } else if (reply instanceof Reply.Waiting waiting) {
-            write(waiting.otherwise()); // Commands do not block inside a transaction.
+            case Reply.Verbatim verbatim -> {
+                Bytes text = Bytes.of(verbatim.text());
+                if (isResp3) {
+                    line('=', Integer.toString(text.length() + 4));
+                    add(Bytes.of("txt:"));
+                    add(text);
+                    add(Bytes.of("\r\n"));
+                } else {
+                    bulk(text);
+                }
+            }
+            case Reply.Waiting waiting -> write(waiting.otherwise()); // Commands do not block inside a transaction.
         }
     }
 

@@ -61,19 +61,18 @@ final class MessagePackLibrary {
 
     private void write(LuaValue value, int depth) {
         meter.step(1);
-        if (value instanceof LuaString text) {
-            if (text.m_length >= 32 && text.m_length <= 0xff) {
-                packed.add(0xd9).add(text.m_length);
-            } else {
-                writeLength(text.m_length, 32, 0xa0, 0xda);
+        switch (value) {
+            case LuaString text -> {
+                if (text.m_length >= 32 && text.m_length <= 0xff) {
+                    packed.add(0xd9).add(text.m_length);
+                } else {
+                    writeLength(text.m_length, 32, 0xa0, 0xda);
+                }
+                packed.add(text);
             }
-            packed.add(text);
-        } else if (value instanceof LuaNumber) {
-            writeNumber(value.todouble());
-        } else if (value instanceof Table table && depth < MAX_DEPTH) {
-            writeTable(table, depth + 1);
-        } else {
-            packed.add(!value.isboolean() ? 0xc0 : value.toboolean() ? 0xc3 : 0xc2);
+            case LuaNumber _ -> writeNumber(value.todouble());
+            case Table table when depth < MAX_DEPTH -> writeTable(table, depth + 1);
+            default -> packed.add(!value.isboolean() ? 0xc0 : value.toboolean() ? 0xc3 : 0xc2);
         }
     }
 

@@ -54,16 +54,20 @@ final class ReachableSize {
 
     void add(@Nullable Object value) {
         meter.step(1);
-        if (value instanceof LuaString text) {
-            bytes += ResourceMeter.OBJECT_BYTES;
-            if (text.m_bytes.length < SHARED_STRING_BYTES || seen.add(text.m_bytes)) {
-                bytes += text.m_bytes.length;
+        switch (value) {
+            case LuaString text -> {
+                bytes += ResourceMeter.OBJECT_BYTES;
+                if (text.m_bytes.length < SHARED_STRING_BYTES || seen.add(text.m_bytes)) {
+                    bytes += text.m_bytes.length;
+                }
             }
-        } else if (value instanceof LuaNumber) {
-            bytes += ResourceMeter.NUMBER_BYTES;
-        } else if (value instanceof Container container && seen.add(container)) {
-            bytes += ResourceMeter.OBJECT_BYTES;
-            unvisited.add(container);
+            case LuaNumber _ -> bytes += ResourceMeter.NUMBER_BYTES;
+            case Container container
+            when seen.add(container) -> {
+                bytes += ResourceMeter.OBJECT_BYTES;
+                unvisited.add(container);
+            }
+            case null, default -> {}
         }
     }
 

@@ -45,46 +45,37 @@ final class ReplyConverter {
     /** Converts the reply of a command. */
     LuaValue toLua(Reply reply) {
         meter.reserve(ResourceMeter.OBJECT_BYTES);
-        if (reply instanceof Reply.Bulk bulk) {
-            meter.reserve(bulk.value().length());
-            return LuaStrings.of(bulk.value());
-        } else if (reply instanceof Reply.Number number) {
-            return LuaValue.valueOf((double) number.value());
-        } else if (reply instanceof Reply.Array array) {
-            return sequence(array.elements());
-        } else if (reply instanceof Reply.Null) {
-            return isScriptResp3 ? LuaValue.NIL : LuaValue.FALSE;
-        } else if (reply instanceof Reply.Simple simple) {
-            return Table.of(OK, LuaStrings.of(Bytes.of(simple.text())));
-        } else if (reply instanceof Reply.Error error) {
-            return Table.of(ERR, LuaStrings.of(Bytes.of(error.text())));
-        } else if (reply instanceof Reply.Waiting waiting) {
-            return toLua(waiting.otherwise()); // Commands do not block inside a script.
-        }
-        return toLuaByVersion(reply);
-    }
-
-    private LuaValue toLuaByVersion(Reply reply) {
-        if (reply instanceof Reply.Real real) {
-            return isScriptResp3
-                    ? Table.of(DOUBLE, LuaValue.valueOf(real.value()))
-                    : LuaStrings.of(Numbers.text(real.value()));
-        } else if (reply instanceof Reply.Map map) {
-            return isScriptResp3 ? map(map.elements()) : sequence(map.elements());
-        } else if (reply instanceof Reply.Set set) {
-            return isScriptResp3 ? set(set.elements()) : sequence(set.elements());
-        } else if (reply instanceof Reply.Pairs pairs) {
-            if (pairs.isMap() == isScriptResp3) {
-                return isScriptResp3 ? map(pairs.elements()) : sequence(pairs.elements());
+        return switch (reply) {
+            case Reply.Bulk bulk -> {
+                meter.reserve(bulk.value().length());
+                yield LuaStrings.of(bulk.value());
             }
-            List<Reply> nested = new ArrayList<>();
-            for (int i = 0; i < pairs.elements().size(); i += 2) {
-                nested.add(Reply.array(pairs.elements().subList(i, i + 2)));
+            case Reply.Number number -> LuaValue.valueOf((double) number.value());
+            case Reply.Array array -> sequence(array.elements());
+            case Reply.Null _ -> isScriptResp3 ? LuaValue.NIL : LuaValue.FALSE;
+            case Reply.Simple simple -> Table.of(OK, LuaStrings.of(Bytes.of(simple.text())));
+            case Reply.Error error -> Table.of(ERR, LuaStrings.of(Bytes.of(error.text())));
+            case Reply.Waiting waiting -> toLua(waiting.otherwise()); // Commands do not block inside a script.
+            case Reply.Real real ->
+                isScriptResp3
+                        ? Table.of(DOUBLE, LuaValue.valueOf(real.value()))
+                        : LuaStrings.of(Numbers.text(real.value()));
+            case Reply.Map map -> isScriptResp3 ? map(map.elements()) : sequence(map.elements());
+            case Reply.Set set -> isScriptResp3 ? set(set.elements()) : sequence(set.elements());
+            case Reply.Pairs pairs -> {
+                if (pairs.isMap() == isScriptResp3) {
+                    yield isScriptResp3 ? map(pairs.elements()) : sequence(pairs.elements());
+                }
+                List<Reply> nested = new ArrayList<>();
+                for (int i = 0; i < pairs.elements().size(); i += 2) {
+                    nested.add(Reply.array(pairs.elements().subList(i, i + 2)));
+                }
+                yield sequence(nested);
             }
-            return sequence(nested);
-        }
-        throw new IllegalStateException("No command that a script can call replies with "
-                + reply.getClass().getSimpleName());
+            case Reply.Verbatim _, Reply.Push _, Reply.Encoded _ ->
+                throw new IllegalStateException("No command that a script can call replies with "
+                        + reply.getClass().getSimpleName());
+        };
     }
 
     private Table sequence(List<Reply> elements) {

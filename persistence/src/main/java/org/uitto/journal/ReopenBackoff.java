@@ -2,6 +2,7 @@ package org.uitto.journal;
 
 import java.time.Duration;
 import java.util.function.LongSupplier;
+import org.uitto.failure.internal.Backoff;
 import org.uitto.journal.segment.JournalDamagedException;
 
 /**
@@ -10,12 +11,11 @@ import org.uitto.journal.segment.JournalDamagedException;
  * fsync need an operator, and wait for a restart of the process. Not thread-safe.
  */
 final class ReopenBackoff {
-    private static final long MIN_BACKOFF_NANOS = Duration.ofMillis(250).toNanos();
-    private static final long MAX_BACKOFF_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final Backoff BACKOFF = Backoff.between(Duration.ofMillis(250), Duration.ofSeconds(10));
 
     private final LongSupplier clock;
     /** Zero at first, because most failures are momentary. */
-    private long backoffNanos;
+    private Duration delay = Duration.ZERO;
 
     private long dueAtNanos;
     private boolean isPermanent;
@@ -38,8 +38,8 @@ final class ReopenBackoff {
     void onFailure(Throwable cause) {
         hasFailed = true;
         isPermanent = cause instanceof JournalDamagedException || cause instanceof IllegalArgumentException;
-        dueAtNanos = clock.getAsLong() + backoffNanos;
-        backoffNanos = Math.min(Math.max(2 * backoffNanos, MIN_BACKOFF_NANOS), MAX_BACKOFF_NANOS);
+        dueAtNanos = clock.getAsLong() + delay.toNanos();
+        delay = BACKOFF.next(delay);
     }
 
     boolean isDue() {
@@ -50,7 +50,7 @@ final class ReopenBackoff {
     boolean onSuccess() {
         boolean hadFailed = hasFailed;
         hasFailed = false;
-        backoffNanos = 0;
+        delay = Duration.ZERO;
         reported = "";
         return hadFailed;
     }

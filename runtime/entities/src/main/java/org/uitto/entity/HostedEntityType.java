@@ -32,6 +32,7 @@ import org.uitto.entity.internal.split.SplitCoordinator;
 import org.uitto.entity.internal.split.SplitHandler;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.entity.internal.transaction.KeyBehavior;
+import org.uitto.failure.internal.Backoff;
 import org.uitto.internal.admin.SplitChecks.Participation;
 import org.uitto.internal.types.HostedType;
 import org.uitto.replicated.Consistency;
@@ -45,8 +46,7 @@ import org.uitto.replicated.internal.release.ReleaseId;
  * layout from its log, and other nodes poll them. Each node also stores it on its own disk. Thread-safe.
  */
 final class HostedEntityType<Command> {
-    private static final Duration MIN_BACKOFF = Duration.ofSeconds(5);
-    private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
+    private static final Backoff BACKOFF = Backoff.doubling(Duration.ofSeconds(5), 6);
 
     /** Bounds how long a split waits for a member that is not in the first group. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
@@ -86,7 +86,7 @@ final class HostedEntityType<Command> {
     private Consumer<GroupLayout> store = _ -> {};
 
     /** Backs off while the type is unused, because each query wakes its quiescent first group. */
-    private volatile Duration backoff = MIN_BACKOFF;
+    private volatile Duration backoff = BACKOFF.first();
 
     /**
      * Creates an instance without starting any replica.
@@ -215,7 +215,7 @@ final class HostedEntityType<Command> {
                 awaitFirstLayout();
             } else {
                 node.schedule(backoff, this::awaitFirstLayout);
-                backoff = backoff.compareTo(MAX_BACKOFF) < 0 ? backoff.multipliedBy(2) : backoff;
+                backoff = BACKOFF.next(backoff);
             }
         });
     }

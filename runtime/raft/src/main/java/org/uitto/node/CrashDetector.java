@@ -14,6 +14,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.io.Tcp;
 import org.apache.pekko.io.TcpMessage;
+import org.uitto.failure.internal.Backoff;
 import scala.Option;
 
 /**
@@ -32,7 +33,7 @@ final class CrashDetector extends AbstractBehavior<Object> {
      */
     private static final Duration MIN_BACKOFF = Duration.ofMillis(50);
 
-    private static final int MAX_DOUBLINGS = 10;
+    private static final Backoff BACKOFF = Backoff.between(MIN_BACKOFF, MAX_BACKOFF.plus(MIN_BACKOFF));
 
     /** The connection age that resets the backoff. Shorter than any node's timeout for idle connections. */
     private static final Duration STABLE_AFTER = Duration.ofSeconds(1);
@@ -138,12 +139,9 @@ final class CrashDetector extends AbstractBehavior<Object> {
     private Behavior<Object> onClosed() {
         timers.cancel(Stable.INSTANCE);
         timers.cancel(Renew.INSTANCE);
-        Duration delay = MIN_BACKOFF.multipliedBy((1L << Math.min(consecutiveBreaks, MAX_DOUBLINGS)) - 1);
+        Duration delay = BACKOFF.after(consecutiveBreaks).minus(MIN_BACKOFF);
         consecutiveBreaks++;
-        if (delay.isZero()) {
-            return connect();
-        }
-        return connectAfter(delay.compareTo(MAX_BACKOFF) < 0 ? delay : MAX_BACKOFF);
+        return delay.isZero() ? connect() : connectAfter(delay);
     }
 
     private Behavior<Object> connectAfter(Duration delay) {

@@ -1,8 +1,6 @@
 package org.uitto.internal.hosting;
 
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -15,6 +13,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import org.uitto.core.RoleState;
 import org.uitto.core.Transition;
+import org.uitto.failure.internal.Backoff;
 import org.uitto.internal.admin.LeaderSearch;
 import org.uitto.internal.hosting.ReplicaDeletion.Order;
 import org.uitto.log.Configuration;
@@ -39,9 +38,8 @@ import org.uitto.role.internal.RoleObserver;
  * when the node retires, or when a restore or recovery has replaced the group that it had left.
  */
 final class RemovalCheck implements RoleObserver {
-    private static final Duration MIN_DELAY = Duration.ofSeconds(10);
-    private static final Duration MAX_DELAY = Duration.ofMinutes(1);
-    private static final long SEARCHES_PER_MAX_DELAY = MAX_DELAY.dividedBy(MIN_DELAY);
+    private static final Backoff BACKOFF = Backoff.between(Duration.ofSeconds(10), Duration.ofMinutes(1));
+    private static final long SEARCHES_PER_MAX_DELAY = BACKOFF.max().dividedBy(BACKOFF.first());
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     /** The end and the newest configuration of a log that may be obsolete. */
@@ -101,7 +99,7 @@ final class RemovalCheck implements RoleObserver {
         if (candidate == null && !kept.isEmpty()) {
             kept.remove(group);
         }
-        schedule(MIN_DELAY);
+        schedule(BACKOFF.first());
     }
 
     /** The data of a halted member is left to the operator. A recovery also halts former members, which still delete theirs. */
@@ -128,7 +126,7 @@ final class RemovalCheck implements RoleObserver {
         }
         isScheduled.set(false);
         Candidate own = candidate;
-        schedule(Collections.min(List.of(delay.multipliedBy(2), MAX_DELAY)));
+        schedule(BACKOFF.next(delay));
         if (own != null && own.last().equals(Tombstone.DELETING)) {
             delete.accept(new Order(group, own.last(), own.members()));
         } else if (own != null && (deletesAfterRemoval() || (!own.members().isMember(self) && hasTurn()))) {

@@ -1,7 +1,6 @@
 package org.uitto.internal.hosting;
 
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +13,7 @@ import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.core.RoleState;
 import org.uitto.damage.DamagedEvents;
 import org.uitto.damage.DamagedSnapshot;
+import org.uitto.failure.internal.Backoff;
 import org.uitto.log.GroupId;
 import org.uitto.log.internal.LogView;
 import org.uitto.log.store.LogNotice.Persisted;
@@ -27,8 +27,7 @@ import org.uitto.store.internal.StoreException;
  * or the replica has run for a minute. Corruption that prevents a start is permanent, so it causes no restart and is left to the operator.
  */
 final class ReplicaSupervisor {
-    private static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
-    private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
+    private static final Backoff BACKOFF = Backoff.between(Duration.ofSeconds(1), Duration.ofSeconds(30));
 
     private static final Duration BACKOFF_RESET_TIME = Duration.ofMinutes(1);
 
@@ -37,14 +36,14 @@ final class ReplicaSupervisor {
      *
      * @param isOfState whether the storage of the state has failed, about which a write to the log proves nothing
      */
-    private record Backoff(Duration delay, long dueAtNanos, boolean isOfState) {}
+    private record Restart(Duration delay, long dueAtNanos, boolean isOfState) {}
 
     private final ActorSystem<?> system;
     private final HostedGroups hosted;
     private final NodeEnvironment environment;
     private final Consumer<ReplicaDefinition> start;
     private final Map<GroupId, ReplicaDefinition> actors = new ConcurrentHashMap<>();
-    private final Map<GroupId, Backoff> backoffs = new ConcurrentHashMap<>();
+    private final Map<GroupId, Restart> backoffs = new ConcurrentHashMap<>();
 
     /** @param start starts a replica of an actor after the previous one has terminated */
     ReplicaSupervisor(NodeEnvironment environment, HostedGroups hosted, Consumer<ReplicaDefinition> start) {
@@ -93,11 +92,11 @@ final class ReplicaSupervisor {
 
     private Duration nextBackoff(GroupId group, boolean isOfState) {
         long nowNanos = environment.nanoTime();
-        Backoff last = backoffs.get(group);
+        Restart last = backoffs.get(group);
         Duration delay = last == null || nowNanos - last.dueAtNanos() > BACKOFF_RESET_TIME.toNanos()
-                ? MIN_BACKOFF
-                : Collections.min(List.of(last.delay().multipliedBy(2), MAX_BACKOFF));
-        backoffs.put(group, new Backoff(delay, nowNanos + delay.toNanos(), isOfState));
+                ? BACKOFF.first()
+                : BACKOFF.next(last.delay());
+        backoffs.put(group, new Restart(delay, nowNanos + delay.toNanos(), isOfState));
         return delay;
     }
 
@@ -148,7 +147,7 @@ final class ReplicaSupervisor {
                                 system,
                                 Adapter.toClassic(system)
                                         .actorSelection(raft.child(part))
-                                        .resolveOne(MAX_BACKOFF))
+                                        .resolveOne(BACKOFF.max()))
                         .thenAccept(found -> environment
                                 .watcher()
                                 .whenTerminated(Adapter.toTyped(found), () -> onChildTerminated(found)));
@@ -165,7 +164,7 @@ final class ReplicaSupervisor {
             }
             system.scheduler()
                     .scheduleOnce(
-                            MIN_BACKOFF,
+                            BACKOFF.first(),
                             () -> {
                                 if (!hasFailed && isRunning(group, incarnation)) {
                                     logTermination("Actor " + part.path().toStringWithoutAddress(), Duration.ZERO);

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.uitto.failure.internal.Backoff;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.role.GroupStatus;
@@ -101,7 +102,7 @@ public final class LeaderPlacement {
     }
 
     private long settleNanos(History history) {
-        return policy.settleAfter().toNanos() << Math.min(history.returns, MAX_DOUBLINGS);
+        return Backoff.doubling(policy.settleAfter(), MAX_DOUBLINGS).nanosAfter(history.returns);
     }
 
     /**

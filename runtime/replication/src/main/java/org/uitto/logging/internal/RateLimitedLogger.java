@@ -17,6 +17,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.helpers.MessageFormatter;
+import org.uitto.failure.internal.Backoff;
 import org.uitto.log.GroupId;
 
 /**
@@ -29,9 +30,8 @@ public final class RateLimitedLogger {
     static final int LINES_PER_WINDOW = 3;
 
     /** A window in which lines were suppressed doubles the next one, up to the maximum. */
-    private static final Duration MIN_WINDOW = Duration.ofSeconds(5);
+    private static final Backoff WINDOW = Backoff.between(Duration.ofSeconds(5), Duration.ofMinutes(5));
 
-    private static final Duration MAX_WINDOW = Duration.ofMinutes(5);
     private static final Set<String> LIMITED_LEVELS = Set.of("info", "warn");
 
     private final LongSupplier clock;
@@ -40,7 +40,7 @@ public final class RateLimitedLogger {
 
     /** The counts for one format string in the current window. */
     private static final class FormatCounter {
-        Duration window = MIN_WINDOW;
+        Duration window = WINDOW.first();
         long windowStartNanos;
         int count;
         int suppressed;
@@ -93,7 +93,7 @@ public final class RateLimitedLogger {
             long now = clock.getAsLong();
             boolean isWindowOver = now - counter.windowStartNanos >= counter.window.toNanos();
             if (counter.count == 0 || (isWindowOver && counter.suppressed == 0)) {
-                counter.window = counter.count == 0 ? counter.window : MIN_WINDOW;
+                counter.window = counter.count == 0 ? counter.window : WINDOW.first();
                 counter.windowStartNanos = now;
                 counter.count = 0;
                 counter.groups.clear();
@@ -145,8 +145,7 @@ public final class RateLimitedLogger {
             counter.suppressed = 0;
             counter.count = 0;
             counter.groups.clear();
-            Duration longer = counter.window.multipliedBy(2);
-            counter.window = longer.compareTo(MAX_WINDOW) < 0 ? longer : MAX_WINDOW;
+            counter.window = WINDOW.next(counter.window);
             if (level.equals("warn")) {
                 target.warn(format, suppressedCount, counter.last);
             } else {

@@ -23,6 +23,7 @@ import org.uitto.entity.internal.view.ViewKeys;
 import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.entity.internal.view.ViewReply;
 import org.uitto.entity.internal.view.ViewRequest;
+import org.uitto.failure.internal.Backoff;
 import org.uitto.internal.admin.Deadline;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
@@ -34,10 +35,8 @@ import org.uitto.replicated.ReplicationException.ViewUnavailable;
 
 /** Reads a view from all groups of its entity type, and merges their rows. Thread-safe. */
 public final class ViewReader<Value> {
-    /** The delay before a view that is being built is queried again. It doubles up to the maximum. */
-    private static final Duration FIRST_RETRY_DELAY = Duration.ofMillis(25);
-
-    private static final Duration MAX_RETRY_DELAY = Duration.ofMillis(400);
+    /** The delay before a view that is being built is queried again. */
+    private static final Backoff BACKOFF = Backoff.between(Duration.ofMillis(25), Duration.ofMillis(400));
 
     /**
      * The settings of a query that select no rows.
@@ -162,7 +161,7 @@ public final class ViewReader<Value> {
         Deadline deadline = Deadline.in(router.node().system(), timeout);
         CompletableFuture<T> result = new CompletableFuture<>();
         new Runnable() {
-            private Duration delay = FIRST_RETRY_DELAY;
+            private Duration delay = BACKOFF.first();
             private @Nullable Throwable lastRefusal;
 
             @Override
@@ -187,7 +186,7 @@ public final class ViewReader<Value> {
                         && deadline.remaining().compareTo(delay) > 0) {
                     Duration pause = delay;
                     lastRefusal = cause;
-                    delay = delay.compareTo(MAX_RETRY_DELAY) < 0 ? delay.multipliedBy(2) : delay;
+                    delay = BACKOFF.next(delay);
                     router.node().schedule(pause, this);
                 } else {
                     result.completeExceptionally(

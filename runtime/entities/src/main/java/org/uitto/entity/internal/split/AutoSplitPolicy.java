@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.storage.SliceRange;
+import org.uitto.failure.internal.Backoff;
 
 /** Decides from periodic samples when and where to split one group. Not thread-safe. */
 final class AutoSplitPolicy {
@@ -65,7 +66,7 @@ final class AutoSplitPolicy {
     }
 
     private Optional<Decision> decide(SliceRange owned, int entityCount) {
-        Duration wait = settings.after().multipliedBy(1L << Math.min(attempts, MAX_DOUBLINGS));
+        Duration wait = Backoff.doubling(settings.after(), MAX_DOUBLINGS).after(attempts);
         if (owned.endSlice() - owned.firstSlice() < 2) {
             return Optional.empty();
         } else if (tooLargeFor.compareTo(wait) >= 0) {

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
+import org.uitto.failure.internal.Backoff;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
@@ -29,8 +30,7 @@ public final class StateRepair implements StateComparisonMessage.RepairHandler {
                     + " this: see docs/guide/testing.md.";
 
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
-    private static final Duration MIN_BACKOFF = Duration.ofSeconds(10);
-    private static final int MAX_DOUBLINGS = 9;
+    private static final Backoff BACKOFF = Backoff.doubling(Duration.ofSeconds(10), 9);
 
     private final NodeId self;
     private final ConsistencyCheckSetup check;
@@ -198,7 +198,7 @@ public final class StateRepair implements StateComparisonMessage.RepairHandler {
         snapshots.setStateValid(false);
         String message = "The state of this replica has diverged from the majority " + placeOf(result) + ". ";
         if (wasReplaced) {
-            long waitSeconds = MIN_BACKOFF.toSeconds() << Math.min(failures, MAX_DOUBLINGS);
+            long waitSeconds = BACKOFF.after(failures).toSeconds();
             failures++;
             notBeforeNanos =
                     check.budget().nowNanos() + Duration.ofSeconds(waitSeconds).toNanos();

@@ -4,11 +4,11 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+import org.uitto.failure.internal.Backoff;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.store.internal.rows.Row;
 
@@ -25,7 +25,6 @@ public record MessageSettings(
         Duration minBackoff,
         Duration maxBackoff,
         long maxMessageBytes) {
-    private static final int MAX_DOUBLINGS = 30;
     private static final int REMOVAL_OVERHEAD_BYTES = 24;
 
     /** Throws a {@link ConfigException} if a setting is invalid. */
@@ -66,7 +65,6 @@ public record MessageSettings(
 
     /** Returns the delay after {@code failures} failures in a row, at least 1. */
     Duration backoff(int failures) {
-        return Collections.min(
-                List.of(maxBackoff, minBackoff.multipliedBy(1L << Math.min(failures - 1, MAX_DOUBLINGS))));
+        return Backoff.between(minBackoff, maxBackoff).after(failures - 1);
     }
 }

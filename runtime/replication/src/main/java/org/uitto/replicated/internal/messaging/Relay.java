@@ -29,7 +29,7 @@ import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.internal.machine.Route;
 import org.uitto.replicated.internal.machine.Slices;
-import org.uitto.replicated.internal.protocol.Backoff;
+import org.uitto.replicated.internal.protocol.RetrySchedule;
 
 /**
  * Passes the committed messages of the outbox to the groups of their receivers, on the leader. Each of these groups has its own queue, with
@@ -337,7 +337,8 @@ final class Relay {
                     _ -> lookups.remove(receiver));
         }
         context.after(
-                Duration.ofNanos(Backoff.nanosAfter(FIRST_RETRY_DELAY, channel.failureCount)), () -> sendNext(channel));
+                Duration.ofNanos(RetrySchedule.nanosAfter(FIRST_RETRY_DELAY, channel.failureCount)),
+                () -> sendNext(channel));
     }
 
     /** Batches that are still in flight do no harm, because the receiver drops duplicates. */

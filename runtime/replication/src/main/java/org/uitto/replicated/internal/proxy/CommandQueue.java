@@ -24,7 +24,6 @@ import org.uitto.replicated.Envelope;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.part.ProcedureCall;
 import org.uitto.replicated.internal.part.Transact;
-import org.uitto.replicated.internal.protocol.Backoff;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
@@ -35,6 +34,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandPayload;
 import org.uitto.replicated.internal.protocol.ReplicaInput.OpenSession;
+import org.uitto.replicated.internal.protocol.RetrySchedule;
 import org.uitto.replicated.internal.proxy.CommandPacker.Packed;
 
 /**
@@ -55,7 +55,7 @@ final class CommandQueue {
     private final ProxySettings settings;
     private final CommandPacker packer;
     private final ActorRef<ProxyInput> returnAddress;
-    private final Backoff sessionRequest;
+    private final RetrySchedule sessionRequest;
     private final LargeMessages messages;
     private final RetryTimeouts timeouts;
     private final BatchThrottle throttle;
@@ -107,7 +107,7 @@ final class CommandQueue {
         this.settings = settings;
         this.packer = packer;
         this.returnAddress = returnAddress;
-        this.sessionRequest = new Backoff(settings.suspectAfter());
+        this.sessionRequest = new RetrySchedule(settings.suspectAfter());
         this.messages = messages;
         this.throttle = throttle;
         this.sent = new BatchWindow(settings.maxBatchesInFlight());
@@ -549,7 +549,7 @@ final class CommandQueue {
     /** Requeues the batches whose retry timeout has expired. Returns whether there were any. */
     boolean resendOverdue(long nowNanos) {
         List<PendingCommand> overdue = sent.recallIf(batch -> timeouts.isTimedOut(
-                batch.sentAtNanos(), Backoff.nanosAfter(settings.resendAfter(), batch.sendCount()), nowNanos));
+                batch.sentAtNanos(), RetrySchedule.nanosAfter(settings.resendAfter(), batch.sendCount()), nowNanos));
         requeue(overdue);
         return !overdue.isEmpty();
     }

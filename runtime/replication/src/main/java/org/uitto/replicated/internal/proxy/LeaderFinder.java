@@ -3,10 +3,10 @@ package org.uitto.replicated.internal.proxy;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.uitto.replicated.internal.protocol.Backoff;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetLeader;
+import org.uitto.replicated.internal.protocol.RetrySchedule;
 
 /** Tracks the leader for a proxy, and queries the replicas when it is unknown. Not thread-safe. */
 final class LeaderFinder {
@@ -23,7 +23,7 @@ final class LeaderFinder {
 
     private final ReplicaLocator locator;
     private final ActorRef<ProxyInput> returnAddress;
-    private final Backoff search;
+    private final RetrySchedule search;
     private final long maxIdleNanos;
     private final ProxyLimits limits;
     private final long maxDeferralNanos;
@@ -43,7 +43,7 @@ final class LeaderFinder {
             ReplicaLocator locator, ProxySettings settings, ActorRef<ProxyInput> returnAddress, ProxyLimits limits) {
         this.locator = locator;
         this.returnAddress = returnAddress;
-        this.search = new Backoff(settings.searchInterval());
+        this.search = new RetrySchedule(settings.searchInterval());
         this.maxIdleNanos = settings.giveUpAfter().toNanos() / CHECKS_PER_TIMEOUT;
         this.limits = limits;
         this.maxDeferralNanos = settings.giveUpAfter().toNanos() / 2;

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReadToken;
-import org.uitto.replicated.internal.protocol.Backoff;
+import org.uitto.replicated.internal.protocol.RetrySchedule;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
@@ -51,7 +51,7 @@ final class ReadQueue {
     private final RetryTimeouts timeouts;
     private final Predicate<ActorRef<ReplicaInput>> isReceivingFrom;
 
-    private final Backoff indexBackoff;
+    private final RetrySchedule indexBackoff;
     private List<PendingCommand> needsIndex = new ArrayList<>();
     private Optional<IndexRequest> pendingRequest = Optional.empty();
 
@@ -97,7 +97,7 @@ final class ReadQueue {
         this.returnAddress = returnAddress;
         this.timeouts = timeouts;
         this.isReceivingFrom = isReceivingFrom;
-        this.indexBackoff = new Backoff(settings.suspectAfter());
+        this.indexBackoff = new RetrySchedule(settings.suspectAfter());
     }
 
     /** Returns the number of reads that are waiting to be sent. */
@@ -388,7 +388,7 @@ final class ReadQueue {
     private boolean isOverdue(SentReads reads, long nowNanos) {
         long lateNanos = nowNanos
                 - reads.batch().sampleProgress(nowNanos)
-                - Backoff.nanosAfter(settings.suspectAfter(), reads.batch().sendCount());
+                - RetrySchedule.nanosAfter(settings.suspectAfter(), reads.batch().sendCount());
         return lateNanos >= RetryTimeouts.MAX_SUSPENSION_NANOS
                 || (lateNanos >= 0 && !isReceivingFrom.test(reads.replica()));
     }

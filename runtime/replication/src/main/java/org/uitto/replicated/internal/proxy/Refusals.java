@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.uitto.replicated.internal.protocol.Backoff;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.Rejection;
+import org.uitto.replicated.internal.protocol.RetrySchedule;
 
 /** The search for a replica that serves a query of a view, after one has refused it. Not thread-safe. */
 final class Refusals {
@@ -62,7 +62,7 @@ final class Refusals {
     /** Returns the sum of the timeouts of all attempts at a replica, in multiples of the first. */
     private long waitFor(String contact) {
         return IntStream.rangeClosed(1, attemptsAt(contact))
-                .mapToLong(Backoff::factorAfter)
+                .mapToLong(RetrySchedule::factorAfter)
                 .sum();
     }
 

@@ -1,8 +1,6 @@
 package org.uitto.replicated.internal.release;
 
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -11,6 +9,7 @@ import java.util.function.LongConsumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
+import org.uitto.failure.internal.Backoff;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.SerializerBindings;
 import org.uitto.log.Configuration;
@@ -27,9 +26,8 @@ import org.uitto.role.GroupStatus;
  * It asks them only once something depends on that. After the rollback of a migration, it also copies the state with the lowest origin. Not thread-safe.
  */
 final class RolloutTracker {
-    private static final Duration FIRST_INTERVAL = Duration.ofMillis(500);
+    private static final Backoff BACKOFF = Backoff.between(Duration.ofMillis(500), Duration.ofSeconds(30));
     private static final Duration COPY_INTERVAL = Duration.ofSeconds(2);
-    private static final Duration MAX_INTERVAL = Duration.ofSeconds(30);
 
     /** In these roles, a status may have the initial members and protocol version 1, with which no member would be asked. */
     private static final Set<GroupStatus.Role> WITHOUT_LOG =
@@ -41,7 +39,7 @@ final class RolloutTracker {
     private final Set<NodeId> awaited = new TreeSet<>();
 
     private @Nullable CompletableFuture<Long> release;
-    private Duration interval = FIRST_INTERVAL;
+    private Duration interval = BACKOFF.first();
     private boolean isStarted;
     private boolean isRoundDue;
     private boolean isComplete;
@@ -69,7 +67,7 @@ final class RolloutTracker {
     void start() {
         isStarted = true;
         if (!isScheduled && isAsking()) {
-            interval = FIRST_INTERVAL;
+            interval = BACKOFF.first();
             repeat();
         }
     }
@@ -87,7 +85,7 @@ final class RolloutTracker {
             checks.setup
                     .actor()
                     .scheduleOnce(interval, checks.setup.actor().getSelf(), new ReplicaInput.RunTask(this::repeat));
-            interval = Collections.min(List.of(interval.multipliedBy(2), MAX_INTERVAL));
+            interval = BACKOFF.next(interval);
         }
     }
 

@@ -20,6 +20,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.uitto.concurrent.internal.StageFailures;
+import org.uitto.failure.internal.Backoff;
 import org.uitto.history.RewritableHistory.PurgeMark;
 import org.uitto.journal.JournalScrubber;
 import org.uitto.log.store.LogStore;
@@ -39,8 +40,7 @@ import org.uitto.role.internal.RaftInput.StoredLog;
  * its completion is stored.
  */
 final class Purger extends AbstractBehavior<Purger.Input> {
-    private static final Duration FIRST_RETRY_DELAY = Duration.ofMillis(200);
-    private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(30);
+    private static final Backoff BACKOFF = Backoff.between(Duration.ofMillis(200), Duration.ofSeconds(30));
     private static final Duration REPETITION_TIMEOUT = Duration.ofSeconds(5);
     private static final String REPETITION = "repetition";
 
@@ -127,7 +127,7 @@ final class Purger extends AbstractBehavior<Purger.Input> {
                                 "opening the event history",
                                 () -> ask(parts.feed(), HistoryPurge.GetMark::new),
                                 this::onMark)),
-                FIRST_RETRY_DELAY);
+                BACKOFF.first());
     }
 
     static Behavior<Input> create(Parts parts) {
@@ -210,7 +210,7 @@ final class Purger extends AbstractBehavior<Purger.Input> {
             }
         } else if (!isBusy && markLimit() < markIndex) {
             isBusy = true; // The replica has installed the snapshot of a peer that does not run a part.
-            run(List.of(step("recording that erased data has returned", this::storeMark, _ -> {})), FIRST_RETRY_DELAY);
+            run(List.of(step("recording that erased data has returned", this::storeMark, _ -> {})), BACKOFF.first());
         } else if (!isBusy && hasDeferred()) {
             Duration wait = pause();
             if (!timers.isTimerActive(REPETITION)) {
@@ -283,7 +283,7 @@ final class Purger extends AbstractBehavior<Purger.Input> {
                             pacer.onPurged(Duration.ofNanos(workNanos), platform.nanoTime());
                             onPurged();
                         })),
-                FIRST_RETRY_DELAY);
+                BACKOFF.first());
     }
 
     private CompletionStage<Long> takeSnapshot() {
@@ -325,7 +325,7 @@ final class Purger extends AbstractBehavior<Purger.Input> {
                             if (failure == null) {
                                 workNanos += platform.nanoTime() - startNanos;
                                 result.run();
-                                run(steps.subList(1, steps.size()), FIRST_RETRY_DELAY);
+                                run(steps.subList(1, steps.size()), BACKOFF.first());
                             } else {
                                 retry(steps, retryDelay, failure);
                             }
@@ -335,9 +335,8 @@ final class Purger extends AbstractBehavior<Purger.Input> {
     private void retry(List<Step> steps, Duration retryDelay, Throwable failure) {
         Throwable cause = StageFailures.causeOf(failure);
         activity = "retrying, because " + steps.getFirst().activity() + " failed: " + cause.getMessage();
-        Duration doubled = retryDelay.multipliedBy(2);
-        Duration nextDelay = doubled.compareTo(MAX_RETRY_DELAY) < 0 ? doubled : MAX_RETRY_DELAY;
-        if (retryDelay.equals(MAX_RETRY_DELAY)) {
+        Duration nextDelay = BACKOFF.next(retryDelay);
+        if (retryDelay.equals(BACKOFF.max())) {
             getContext().getLog().warn("The data of erased entities is still on this node's disk; {}", activity);
         }
         timers.startSingleTimer(Task.class, new Task(() -> run(steps, nextDelay)), retryDelay);

@@ -17,9 +17,9 @@ import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.effect.Timer;
-import org.uitto.replicated.internal.protocol.Backoff;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.TimerFired;
+import org.uitto.replicated.internal.protocol.RetrySchedule;
 
 /**
  * Runs the timers of the committed state while this node is the leader. Because they derive from the committed state,
@@ -190,7 +190,7 @@ final class RunningTimers<Command, State> implements ReplicaTimers<Command, Stat
             timer.fireCount++;
             timer.remaining = timer.timer.at().isEmpty()
                     ? timer.timer.interval()
-                    : Duration.ofNanos(Backoff.nanosAfter(RETRY_DELAY, timer.fireCount));
+                    : Duration.ofNanos(RetrySchedule.nanosAfter(RETRY_DELAY, timer.fireCount));
         }
         schedule(key, timer);
         return isDue ? declared(key, timer.timer, speculative).map(Timer::command) : Optional.empty();

@@ -1,21 +1,22 @@
 package org.uitto.replicated.internal.protocol;
 
 import java.time.Duration;
+import org.uitto.failure.internal.Backoff;
 
-/** Exponential backoff with an upper bound. Resets itself after a long period without attempts. Not thread-safe. */
-public final class Backoff {
+/** Decides when a request is repeated, with exponential backoff. Resets itself after a long period without attempts. Not thread-safe. */
+public final class RetrySchedule {
     private static final int MAX_DOUBLINGS = 4;
     private static final int POSTPONED_DOUBLINGS = 6;
 
-    private final long firstNanos;
+    private final Backoff backoff;
     private int doublings;
     private boolean attempted;
     private boolean isPostponed;
     private long lastAttemptNanos;
 
     /** @param first the delay after the first attempt */
-    public Backoff(Duration first) {
-        this.firstNanos = first.toNanos();
+    public RetrySchedule(Duration first) {
+        this.backoff = Backoff.doubling(first, POSTPONED_DOUBLINGS);
     }
 
     /** Returns the delay after {@code attempts} attempts, which must be at least 1. */
@@ -35,14 +36,14 @@ public final class Backoff {
 
     /** Returns the delay between the last attempt and the next. */
     public long waitNanos() {
-        return firstNanos << (isPostponed ? POSTPONED_DOUBLINGS : doublings);
+        return backoff.nanosAfter(isPostponed ? POSTPONED_DOUBLINGS : doublings);
     }
 
     /** Returns whether an attempt at {@code nowNanos} repeats the last one, and does not start a new series. */
     public boolean isRetry(long nowNanos) {
         // Compare with the maximum delay, not the current one: on an overloaded machine every attempt is late, which
         // must not reset the backoff.
-        return attempted && nowNanos - lastAttemptNanos < 4 * Math.max(waitNanos(), firstNanos << MAX_DOUBLINGS);
+        return attempted && nowNanos - lastAttemptNanos < 4 * Math.max(waitNanos(), backoff.nanosAfter(MAX_DOUBLINGS));
     }
 
     public void attempted(long nowNanos) {

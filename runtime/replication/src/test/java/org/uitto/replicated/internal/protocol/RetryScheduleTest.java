@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class BackoffTest {
+class RetryScheduleTest {
     private static final long START = -1_000;
-    private final Backoff backoff = new Backoff(Duration.ofNanos(10));
+    private final RetrySchedule backoff = new RetrySchedule(Duration.ofNanos(10));
 
     /**
      * Makes each attempt as soon as it is due, until {@code end} nanoseconds after the start, and returns their times.

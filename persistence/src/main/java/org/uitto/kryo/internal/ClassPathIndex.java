@@ -25,6 +25,7 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.slf4j.LoggerFactory;
 
@@ -205,16 +206,16 @@ public final class ClassPathIndex {
         crc.update(content);
         checksum += crc.getValue();
         try {
-            ClassFile file = new ClassFile(content);
-            for (String supertype : file.supertypes()) {
-                if (!supertype.startsWith("java.")) {
-                    directSubtypes
+            var file = ClassFiles.PARSER.parse(content);
+            String name = ClassFiles.binaryName(file.thisClass());
+            Stream.concat(file.superclass().stream(), file.interfaces().stream())
+                    .map(ClassFiles::binaryName)
+                    .filter(supertype -> !supertype.startsWith("java."))
+                    .forEach(supertype -> directSubtypes
                             .computeIfAbsent(supertype, _ -> new ArrayList<>())
-                            .add(file.name());
-                }
-            }
-        } catch (IOException | RuntimeException _) {
-            // It is not a class file, so no class loader can load it either.
+                            .add(name));
+        } catch (RuntimeException _) {
+            // It is not a class file of this JDK, so no class loader can load it either.
         }
     }
 

@@ -1,10 +1,15 @@
 package org.uitto.kryo.internal;
 
-import com.esotericsoftware.asm.ClassVisitor;
-import com.esotericsoftware.asm.Handle;
-import com.esotericsoftware.asm.Label;
-import com.esotericsoftware.asm.MethodVisitor;
-import com.esotericsoftware.asm.Opcodes;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeModel;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.constantpool.ClassEntry;
+import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.instruction.BranchInstruction;
+import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.InvokeDynamicInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.StoreInstruction;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.HashMap;
@@ -14,7 +19,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Proves that the constructor without parameters gives a field the same value on each replica: it uses only literals, constants and the
@@ -61,28 +65,27 @@ public final class ConstantInitializers {
     private boolean varies(Class<?> owner, String method, boolean hasVaryingArguments) {
         Code code = new Code(hasVaryingArguments);
         if (++callCount <= MAX_CALLS && running.add(owner + method)) {
-            ClassFile.visit(owner, new ClassVisitor(Opcodes.ASM5) {
-                @Override
-                public @Nullable MethodVisitor visitMethod(
-                        int access, String name, String descriptor, String signature, String[] exceptions) {
-                    return method.equals(name + descriptor) ? code : null;
-                }
-            });
+            ClassFiles.read(
+                    owner,
+                    file -> file.methods().stream()
+                            .filter(each -> ClassFiles.signature(each).equals(method))
+                            .flatMap(each -> each.code().stream())
+                            .forEach(code::follow));
             running.remove(owner + method);
         }
         return !code.isFound || code.hasVaried;
     }
 
-    private Class<?> load(String internalName) {
+    private Class<?> load(ClassEntry type) {
         try {
-            return Class.forName(internalName.replace('/', '.'), false, root.getClassLoader());
+            return Class.forName(ClassFiles.binaryName(type), false, root.getClassLoader());
         } catch (ClassNotFoundException | LinkageError _) {
             return Void.class; // Nothing is known of its members.
         }
     }
 
     /** A <em>statement</em> here is the code up to the next assignment of a field. */
-    private final class Code extends MethodVisitor {
+    private final class Code {
         boolean isFound;
         boolean hasVaried;
         private boolean statementVaries;
@@ -94,7 +97,6 @@ public final class ConstantInitializers {
         private final Set<String> usedFields = new HashSet<>();
 
         Code(boolean hasVaryingArguments) {
-            super(Opcodes.ASM5);
             restVaries = hasVaryingArguments;
             use(restVaries);
         }
@@ -107,27 +109,35 @@ public final class ConstantInitializers {
             }
         }
 
-        @Override
-        public void visitCode() {
+        void follow(CodeModel code) {
             isFound = true;
+            for (CodeElement element : code) {
+                switch (element) {
+                    case FieldInstruction access -> onField(access.opcode(), access.field());
+                    case InvokeInstruction call -> onCall(call.method());
+                    case InvokeDynamicInstruction call ->
+                        use(!call.name().stringValue().startsWith("makeConcat"));
+                    case StoreInstruction _, BranchInstruction _ -> restVaries |= statementVaries;
+                    default -> {}
+                }
+            }
         }
 
-        @Override
-        public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-            Field field = Stream.<Class<?>>iterate(load(owner), Objects::nonNull, Class::getSuperclass)
+        private void onField(Opcode opcode, MemberRefEntry member) {
+            Field field = Stream.<Class<?>>iterate(load(member.owner()), Objects::nonNull, Class::getSuperclass)
                     .flatMap(type -> Stream.of(type.getDeclaredFields()))
-                    .filter(each -> each.getName().equals(name))
+                    .filter(each -> member.name().equalsString(each.getName()))
                     .findFirst()
                     .orElse(null);
             if (field == null) {
                 use(true);
-            } else if (opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC) {
+            } else if (opcode == Opcode.PUTFIELD || opcode == Opcode.PUTSTATIC) {
                 isVarying.merge(field.toString(), statementVaries, Boolean::logicalOr);
                 statementVaries = restVaries;
                 usedFields.clear();
             } else if (!field.isEnumConstant()
-                    && !PURE.matcher(owner + "." + name).matches()) {
-                boolean isStatic = opcode == Opcodes.GETSTATIC;
+                    && !PURE.matcher(ClassFiles.qualifiedName(member)).matches()) {
+                boolean isStatic = opcode == Opcode.GETSTATIC;
                 if (isStatic && initialized.add(field.getDeclaringClass())) {
                     varies(field.getDeclaringClass(), "<clinit>()V", false);
                 }
@@ -148,30 +158,15 @@ public final class ConstantInitializers {
             return value != null && !ClassModel.of(value.getClass()).isMutable();
         }
 
-        @Override
-        public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
-            if (!PURE.matcher(owner + "." + name).matches()) {
-                Class<?> type = load(owner);
-                boolean varies =
-                        ClassPathIndex.isLibraryClass(type) || varies(type, name + descriptor, statementVaries);
+        private void onCall(MemberRefEntry member) {
+            if (!PURE.matcher(ClassFiles.qualifiedName(member)).matches()) {
+                Class<?> type = load(member.owner());
+                String name = member.name().stringValue();
+                boolean varies = ClassPathIndex.isLibraryClass(type)
+                        || varies(type, name + member.type().stringValue(), statementVaries);
                 // The fields that another constructor of the same object assigns have their own results.
                 use(varies && !(name.equals("<init>") && type.isAssignableFrom(root)));
             }
-        }
-
-        @Override
-        public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
-            use(!name.startsWith("makeConcat"));
-        }
-
-        @Override
-        public void visitVarInsn(int opcode, int variable) {
-            restVaries |= statementVaries && opcode >= Opcodes.ISTORE;
-        }
-
-        @Override
-        public void visitJumpInsn(int opcode, Label label) {
-            restVaries |= statementVaries;
         }
     }
 }

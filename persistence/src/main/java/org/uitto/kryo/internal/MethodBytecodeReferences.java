@@ -1,10 +1,22 @@
 package org.uitto.kryo.internal;
 
-import com.esotericsoftware.asm.ClassVisitor;
-import com.esotericsoftware.asm.Handle;
-import com.esotericsoftware.asm.Label;
-import com.esotericsoftware.asm.MethodVisitor;
-import com.esotericsoftware.asm.Opcodes;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.constantpool.LoadableConstantEntry;
+import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.constantpool.MethodHandleEntry;
+import java.lang.classfile.instruction.BranchInstruction;
+import java.lang.classfile.instruction.ConvertInstruction;
+import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.IncrementInstruction;
+import java.lang.classfile.instruction.InvokeDynamicInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.LoadInstruction;
+import java.lang.classfile.instruction.OperatorInstruction;
+import java.lang.classfile.instruction.ReturnInstruction;
+import java.lang.classfile.instruction.StoreInstruction;
+import java.lang.reflect.AccessFlag;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -16,19 +28,19 @@ import org.jspecify.annotations.Nullable;
  * The instance fields and methods that one method uses, read from its bytecode. A field is named {@code owner.name}, a method
  * {@code owner.name(descriptor)}, with the owner in the JVM's internal form.
  */
-final class MethodBytecodeReferences extends MethodVisitor {
+final class MethodBytecodeReferences {
     /** Calls that may stand between the read of a field and the jump that tests whether it has a value. */
     private static final Set<String> QUERIES = Set.of("isEmpty", "size", "get", "containsKey", "isPresent", "isNaN");
 
-    private static final Set<Integer> TESTS = Set.of(
-            Opcodes.IFNULL,
-            Opcodes.IFNONNULL,
-            Opcodes.IFEQ,
-            Opcodes.IFNE,
-            Opcodes.IFLT,
-            Opcodes.IFGE,
-            Opcodes.IF_ICMPEQ,
-            Opcodes.IF_ICMPNE);
+    private static final Set<Opcode> TESTS = Set.of(
+            Opcode.IFNULL,
+            Opcode.IFNONNULL,
+            Opcode.IFEQ,
+            Opcode.IFNE,
+            Opcode.IFLT,
+            Opcode.IFGE,
+            Opcode.IF_ICMPEQ,
+            Opcode.IF_ICMPNE);
 
     /** Calls whose result equals their argument. */
     private static final Pattern COPIES =
@@ -58,97 +70,97 @@ final class MethodBytecodeReferences extends MethodVisitor {
     private final Set<String> justRead = new HashSet<>();
     private @Nullable String firstReadOf;
 
-    private MethodBytecodeReferences(String owner, int access, String name, String descriptor) {
-        super(Opcodes.ASM5);
-        this.name = name;
-        this.id = owner + "." + name + descriptor;
-        this.isPrivate = (access & Opcodes.ACC_PRIVATE) != 0 && (access & Opcodes.ACC_SYNTHETIC) == 0;
-        this.isVoid = descriptor.endsWith(")V");
+    private MethodBytecodeReferences(Class<?> owner, MethodModel method) {
+        this.name = method.methodName().stringValue();
+        this.id = internalName(owner) + "." + ClassFiles.signature(method);
+        this.isPrivate =
+                method.flags().has(AccessFlag.PRIVATE) && !method.flags().has(AccessFlag.SYNTHETIC);
+        this.isVoid = id.endsWith(")V");
+        method.code().ifPresent(code -> code.forEach(this::add));
     }
 
     /** Summarizes the methods of a class, or returns null if its class file cannot be read. */
     static @Nullable List<MethodBytecodeReferences> allOf(Class<?> type) {
-        String owner = internalName(type);
         List<MethodBytecodeReferences> methods = new ArrayList<>();
-        ClassVisitor visitor = new ClassVisitor(Opcodes.ASM5) {
-            @Override
-            public MethodVisitor visitMethod(
-                    int access, String name, String descriptor, String signature, String[] exceptions) {
-                methods.add(new MethodBytecodeReferences(owner, access, name, descriptor));
-                return methods.getLast();
-            }
-        };
-        return ClassFile.visit(type, visitor) ? methods : null;
+        boolean isRead = ClassFiles.read(
+                type,
+                file -> file.methods().forEach(method -> methods.add(new MethodBytecodeReferences(type, method))));
+        return isRead ? methods : null;
     }
 
     static String internalName(Class<?> type) {
         return type.getName().replace('.', '/');
     }
 
-    @Override
-    public void visitFieldInsn(int opcode, String owner, String field, String descriptor) {
-        String key = owner + "." + field;
-        onTransfer(opcode == Opcodes.PUTFIELD);
+    private void add(CodeElement element) {
+        switch (element) {
+            case FieldInstruction access -> onField(access.opcode(), ClassFiles.qualifiedName(access.field()));
+            case InvokeInstruction call -> onCall(call.method());
+            case InvokeDynamicInstruction call -> onDynamicCall(call);
+            case OperatorInstruction operator -> onOperator(operator.opcode());
+            case ConvertInstruction _ -> isJustComputed = true;
+            case ReturnInstruction exit -> computesValue |= isJustComputed && exit.opcode() != Opcode.RETURN;
+            case BranchInstruction jump -> onJump(jump.opcode());
+            case LoadInstruction _ -> onTransfer(false);
+            case StoreInstruction _ -> onTransfer(true);
+            case IncrementInstruction _ -> computesValue = true;
+            default -> {}
+        }
+    }
+
+    private static String idOf(MemberRefEntry member) {
+        return ClassFiles.qualifiedName(member) + member.type().stringValue();
+    }
+
+    private void onField(Opcode opcode, String key) {
+        onTransfer(opcode == Opcode.PUTFIELD);
         firstReadOf = null;
-        if (opcode == Opcodes.GETFIELD) {
+        if (opcode == Opcode.GETFIELD) {
             firstReadOf = reads.add(key) ? key : null;
             justRead.add(key);
-        } else if (opcode == Opcodes.PUTFIELD) {
+        } else if (opcode == Opcode.PUTFIELD) {
             writes.add(key);
             justRead.clear();
         }
     }
 
-    @Override
-    public void visitMethodInsn(int opcode, String owner, String method, String descriptor, boolean isInterface) {
+    private void onCall(MemberRefEntry callee) {
+        String method = callee.name().stringValue();
         if (firstReadOf != null && (method.equals("clear") || method.equals("remove"))) {
             reads.remove(firstReadOf);
         }
         firstReadOf = null;
-        calls.add(owner + "." + method + descriptor);
+        calls.add(idOf(callee));
         calledNames.add(method);
-        isJustComputed |= !COPIES.matcher(owner + "." + method).matches();
+        isJustComputed |= !COPIES.matcher(ClassFiles.qualifiedName(callee)).matches();
         if (!QUERIES.contains(method) && !method.equals("valueOf")) {
             justRead.clear();
         }
     }
 
-    @Override
-    public void visitInvokeDynamicInsn(String method, String descriptor, Handle bootstrap, Object... arguments) {
+    private void onDynamicCall(InvokeDynamicInstruction call) {
         isJustComputed = true;
-        for (Object argument : arguments) {
-            if (argument instanceof Handle handle) {
-                calls.add(handle.getOwner() + "." + handle.getName() + handle.getDesc());
+        for (LoadableConstantEntry argument : call.invokedynamic().bootstrap().arguments()) {
+            if (argument instanceof MethodHandleEntry handle) {
+                calls.add(idOf(handle.reference()));
             }
         }
     }
 
-    @Override
-    public void visitInsn(int opcode) {
-        if (opcode >= Opcodes.IADD && opcode <= Opcodes.DREM) {
+    /** Ignores comparisons and the length of an array, whose opcodes follow those of arithmetic and bit operations. */
+    private void onOperator(Opcode opcode) {
+        if (opcode.bytecode() <= Opcode.DREM.bytecode()) {
             justRead.clear();
         }
-        isJustComputed |= opcode >= Opcodes.IADD && opcode <= Opcodes.I2S;
-        computesValue |= isJustComputed && opcode >= Opcodes.IRETURN && opcode <= Opcodes.ARETURN;
+        isJustComputed |= opcode.bytecode() <= Opcode.LXOR.bytecode();
     }
 
-    @Override
-    public void visitJumpInsn(int opcode, Label label) {
-        onTransfer(opcode == Opcodes.GOTO); // Ends the first branch of a conditional expression.
+    private void onJump(Opcode opcode) {
+        onTransfer(opcode == Opcode.GOTO); // Ends the first branch of a conditional expression.
         if (TESTS.contains(opcode)) {
             tests.addAll(justRead);
         }
         justRead.clear();
-    }
-
-    @Override
-    public void visitVarInsn(int opcode, int variable) {
-        onTransfer(opcode >= Opcodes.ISTORE);
-    }
-
-    @Override
-    public void visitIincInsn(int variable, int increment) {
-        computesValue = true;
     }
 
     private void onTransfer(boolean keepsValue) {

@@ -1,16 +1,22 @@
 package org.uitto.kryo.internal;
 
-import com.esotericsoftware.asm.ClassVisitor;
-import com.esotericsoftware.asm.Handle;
-import com.esotericsoftware.asm.Label;
-import com.esotericsoftware.asm.MethodVisitor;
-import com.esotericsoftware.asm.Opcodes;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeModel;
+import java.lang.classfile.Instruction;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.IncrementInstruction;
+import java.lang.classfile.instruction.LoadInstruction;
+import java.lang.classfile.instruction.ReturnInstruction;
+import java.lang.classfile.instruction.StoreInstruction;
+import java.lang.classfile.instruction.TypeCheckInstruction;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Finds the records whose own code may change a component, because serializers call their accessors and constructor. */
 public final class RecordAnalysis {
@@ -56,16 +62,18 @@ public final class RecordAnalysis {
         return ONLY_STORES.get(type);
     }
 
-    /** @param prologue a regular expression for the output of {@link CodePrinter} before the assignments */
+    /** @param prologue a regular expression for the output of {@link #print} before the assignments */
     private static boolean storesArgumentsAfter(String prologue, Class<?> type) {
-        Map<String, StringBuilder> code = new HashMap<>();
-        ClassFile.visit(type, new ClassVisitor(Opcodes.ASM5) {
-            @Override
-            public MethodVisitor visitMethod(
-                    int access, String name, String descriptor, String signature, String[] exceptions) {
-                return new CodePrinter(code.computeIfAbsent(name + descriptor, _ -> new StringBuilder()));
-            }
-        });
+        Map<String, String> code = new HashMap<>();
+        ClassFiles.read(
+                type,
+                file -> file.methods()
+                        .forEach(method -> code.put(
+                                ClassFiles.signature(method),
+                                method.code().stream()
+                                        .flatMap(CodeModel::elementStream)
+                                        .map(RecordAnalysis::print)
+                                        .collect(Collectors.joining()))));
         StringBuilder parameters = new StringBuilder();
         StringBuilder assignments = new StringBuilder();
         int slot = 1;
@@ -84,49 +92,18 @@ public final class RecordAnalysis {
     }
 
     /** Prints the instructions that move values or choose between them. Each assignment starts with "=". */
-    private static final class CodePrinter extends MethodVisitor {
-        private final StringBuilder text;
-
-        CodePrinter(StringBuilder text) {
-            super(Opcodes.ASM5);
-            this.text = text;
-        }
-
-        @Override
-        public void visitVarInsn(int opcode, int variable) {
-            text.append(opcode >= Opcodes.ISTORE ? "=" : "load ")
-                    .append(variable)
-                    .append(';');
-        }
-
-        @Override
-        public void visitIincInsn(int variable, int increment) {
-            visitVarInsn(Opcodes.ISTORE, variable);
-        }
-
-        @Override
-        public void visitFieldInsn(int opcode, String owner, String field, String descriptor) {
-            text.append(opcode == Opcodes.PUTFIELD ? "=" : "get ").append(field).append(';');
-        }
-
-        @Override
-        public void visitInsn(int opcode) {
-            text.append(opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN ? "return;" : "other;");
-        }
-
-        @Override
-        public void visitJumpInsn(int opcode, Label label) {
-            visitInsn(opcode);
-        }
-
-        @Override
-        public void visitMethodInsn(int opcode, String owner, String method, String descriptor, boolean isInterface) {
-            visitInsn(opcode);
-        }
-
-        @Override
-        public void visitInvokeDynamicInsn(String method, String descriptor, Handle bootstrap, Object... arguments) {
-            visitInsn(Opcodes.INVOKEDYNAMIC);
-        }
+    private static String print(CodeElement element) {
+        return switch (element) {
+            case LoadInstruction load -> "load " + load.slot() + ";";
+            case StoreInstruction store -> "=" + store.slot() + ";";
+            case IncrementInstruction increment -> "=" + increment.slot() + ";";
+            case FieldInstruction access ->
+                (access.opcode() == Opcode.PUTFIELD ? "=" : "get ")
+                        + access.name().stringValue() + ";";
+            case ReturnInstruction _ -> "return;";
+            case TypeCheckInstruction _ -> "";
+            case Instruction _ -> "other;";
+            default -> "";
+        };
     }
 }

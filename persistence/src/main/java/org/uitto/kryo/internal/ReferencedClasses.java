@@ -1,7 +1,8 @@
 package org.uitto.kryo.internal;
 
-import java.io.IOException;
+import java.lang.classfile.constantpool.ClassEntry;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -72,10 +73,14 @@ public final class ReferencedClasses {
     }
 
     private static List<String> namesIn(Class<?> type) {
-        try {
-            return new ClassFile(ClassFile.bytesOf(type)).mentionedClasses();
-        } catch (IOException _) {
-            return List.of();
-        }
+        List<String> names = new ArrayList<>();
+        ClassFiles.read(
+                type,
+                file -> file.constantPool().forEach(entry -> {
+                    if (entry instanceof ClassEntry mentioned) {
+                        names.add(ClassFiles.binaryName(mentioned));
+                    }
+                }));
+        return names;
     }
 }

@@ -435,7 +435,7 @@ public final class Raft implements Extension {
         @Override
         public Raft createExtension(ActorSystem<?> system) {
             Raft raft = InvalidSettings.rethrowing(() -> {
-                SettingException.checkLineEnds(
+                SettingException.checkFiles(
                         system.settings().config(), system.dynamicAccess().classLoader());
                 NodeEnvironment environment = new ActorSystemEnvironment(system);
                 StartupRestore.run(environment);

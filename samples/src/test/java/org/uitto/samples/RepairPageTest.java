@@ -50,6 +50,9 @@ class RepairPageTest {
                             folder.resolve("anna.json"), entity(node).replace("Hihg", "High"), StandardCharsets.UTF_16)
                     .toString();
 
+            assertRuns(node, 2, "line 1 is not valid UTF-8", "entity", "Customer", "anna", "--replace", file);
+            Files.writeString(Path.of(file), Files.readString(Path.of(file), StandardCharsets.UTF_16));
+
             String preview = entity(node, "--replace", file);
             assertTrue(
                     Files.readString(Path.of("../docs/operate/repairing-entities.md"))

@@ -1,6 +1,6 @@
 package org.uitto.settings;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,7 +13,6 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -24,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.InvalidSettings;
 import org.uitto.Raft;
-import org.uitto.settings.internal.LineEndCheck;
+import org.uitto.settings.internal.ConfigFiles;
 
 class LineEndsTest {
     private static final String HIDDEN = "# The node.\ruitto.node = b\r";
@@ -75,9 +74,10 @@ class LineEndsTest {
             Config config = ConfigFactory.parseFile(
                     main.toFile(), ConfigParseOptions.defaults().setClassLoader(loader));
 
-            assertNames("node.conf", LineEndCheck.ofApplication(config, loader));
+            assertNames(
+                    "node.conf", assertThrows(ConfigurationException.class, () -> ConfigFiles.check(config, loader)));
             Files.writeString(included, HIDDEN.replace("\r", "\r\n"));
-            assertEquals(Optional.empty(), LineEndCheck.ofApplication(config, loader));
+            assertDoesNotThrow(() -> ConfigFiles.check(config, loader));
         }
     }
 

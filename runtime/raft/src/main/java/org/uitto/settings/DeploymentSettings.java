@@ -7,7 +7,7 @@ import com.typesafe.config.ConfigParseOptions;
 import java.io.File;
 import java.util.List;
 import org.apache.pekko.ConfigurationException;
-import org.uitto.settings.internal.LineEndCheck;
+import org.uitto.settings.internal.ConfigFiles;
 
 /**
  * The settings of a deployment, such as the Helm chart, which override every setting of the application. An image often contains a
@@ -44,13 +44,10 @@ final class DeploymentSettings {
         if (application.hasPath(IS_APPLIED)) {
             return application;
         }
-        LineEndCheck.ofFile(file).ifPresent(problem -> {
-            throw new ConfigurationException(problem);
-        });
         ConfigParseOptions options = ConfigParseOptions.defaults();
         Config deployed;
         try {
-            deployed = ConfigFactory.parseFile(file, options.setAllowMissing(false))
+            deployed = ConfigFiles.parse(file)
                     .withFallback(ConfigFactory.parseString(
                             DEFAULTS, options.setOriginDescription(NodeConfig.DERIVED + file)))
                     .withFallback(application)

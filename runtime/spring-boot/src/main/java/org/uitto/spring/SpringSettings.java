@@ -56,7 +56,7 @@ final class SpringSettings {
      * @throws org.apache.pekko.ConfigurationException if a name is unknown or a value is invalid
      */
     static Config read(ConfigurableEnvironment environment, ClassLoader loader) {
-        SettingException.checkLineEnds(ConfigFactory.empty(), loader);
+        SettingException.checkFiles(ConfigFactory.empty(), loader);
         Config defaults = SettingsReview.defaults(loader);
         SettingTree tree = new SettingTree("", defaults.root());
         var sources = new ArrayList<>(environment.getPropertySources().stream().toList());

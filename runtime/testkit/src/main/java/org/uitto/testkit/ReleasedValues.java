@@ -21,6 +21,7 @@ import org.uitto.kryo.Omission;
 import org.uitto.replicated.internal.codec.StoredValueCodec;
 import org.uitto.testkit.internal.released.ReleasedSchemas;
 import org.uitto.testkit.internal.support.ValueFormatter;
+import org.uitto.text.internal.Utf8Text;
 
 /**
  * A golden-file test of serialization compatibility: checks that today's classes can read the commands, events, states and replies
@@ -192,7 +193,7 @@ public final class ReleasedValues {
         List<String> lines;
         try {
             lines = Files.exists(file)
-                    ? Files.readString(file).replaceFirst("^\uFEFF", "").lines().toList()
+                    ? Utf8Text.decode(file, Files.readAllBytes(file)).lines().toList()
                     : List.of();
         } catch (IOException e) {
             throw new UncheckedIOException(file + " can't be read as UTF-8", e);

@@ -2,11 +2,9 @@ package org.uitto.tools.operations;
 
 import static org.uitto.tools.commandline.OutputFormat.jsonObject;
 
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,6 +21,7 @@ import org.uitto.entity.EntityInspection;
 import org.uitto.entity.internal.rebuild.FailedEntityException;
 import org.uitto.entity.internal.rebuild.RebuildCommand.RepairReply;
 import org.uitto.log.ProtocolVersion;
+import org.uitto.text.internal.Utf8Text;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.terminal.LineEscaper;
 import org.uitto.tools.terminal.LinePrinter;
@@ -101,21 +100,15 @@ public final class ShowEntityCommand extends ClusterCommand {
         });
     }
 
-    /** Reads UTF-8, or UTF-16 with a byte order mark, which a redirection in Windows PowerShell writes. */
     private String readJson(Path file) {
         try (InputStream input = Files.newInputStream(file)) {
             byte[] bytes = input.readNBytes(MAX_FILE_BYTES + 1);
             if (bytes.length > MAX_FILE_BYTES) {
                 throw invalid(file + " exceeds " + MAX_FILE_BYTES + " bytes. Correct this entity with a command.");
             }
-            boolean isUtf16 = bytes.length > 0 && Byte.toUnsignedInt(bytes[0]) >= 0xFE;
-            return (isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString()
-                    .replaceFirst("^\uFEFF", "");
-        } catch (CharacterCodingException _) {
-            throw invalid(file + " is not valid UTF-8. Save it as UTF-8.");
+            return Utf8Text.decode(file, bytes);
+        } catch (CharConversionException e) {
+            throw invalid(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             throw invalid("Cannot read " + file + ": " + (Files.exists(file) ? e.toString() : "no such file."));
         }

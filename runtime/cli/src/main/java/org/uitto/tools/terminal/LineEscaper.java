@@ -1,14 +1,10 @@
 package org.uitto.tools.terminal;
 
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.function.IntPredicate;
 
 /** Escapes untrusted text for a terminal or a log, so that it stays on one line and contains no control characters. */
 public final class LineEscaper {
-    private static final boolean IS_UTF_8 = Charset.defaultCharset().equals(StandardCharsets.UTF_8);
-
     private LineEscaper() {}
 
     /**
@@ -19,12 +15,9 @@ public final class LineEscaper {
         return escaped(text, LineEscaper::needsEscaping);
     }
 
-    /** Like {@link #of}, but also escapes what would not reach the output as UTF-8: unpaired surrogates and, in other locales, all but ASCII. */
+    /** Like {@link #of}, but also escapes unpaired surrogates, which UTF-8 cannot encode. */
     public static String ofData(String text) {
-        return escaped(
-                text,
-                each -> needsEscaping(each)
-                        || (each > 127 && (!IS_UTF_8 || Character.getType(each) == Character.SURROGATE)));
+        return escaped(text, each -> needsEscaping(each) || Character.getType(each) == Character.SURROGATE);
     }
 
     private static String escaped(String text, IntPredicate isEscaped) {

@@ -5,7 +5,7 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -34,7 +34,7 @@ public final class StandardOutput extends OutputStream {
     public static void install() {
         OutputStream output = new StandardOutput(
                 new FileOutputStream(FileDescriptor.out), System.err, isPipe(Path.of("/dev/stdout")));
-        System.setOut(new PrintStream(output, true, Charset.defaultCharset()));
+        System.setOut(new PrintStream(output, true, StandardCharsets.UTF_8));
     }
 
     /** Returns whether {@code file} is a pipe. The message of a failed write can't tell, since the system translates it. */

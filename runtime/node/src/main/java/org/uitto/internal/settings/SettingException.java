@@ -2,7 +2,7 @@ package org.uitto.internal.settings;
 
 import com.typesafe.config.Config;
 import org.apache.pekko.ConfigurationException;
-import org.uitto.settings.internal.LineEndCheck;
+import org.uitto.settings.internal.ConfigFiles;
 
 /** Reports an invalid setting. The public API rethrows it as {@code InvalidSettings}. */
 public final class SettingException extends ConfigurationException {
@@ -21,10 +21,12 @@ public final class SettingException extends ConfigurationException {
         return new SettingException(path + " (" + where + "): " + problem);
     }
 
-    /** Throws if a configuration file has line ends that hide settings. Any other check would blame one of those. */
-    public static void checkLineEnds(Config config, ClassLoader loader) {
-        LineEndCheck.ofApplication(config, loader).ifPresent(problem -> {
-            throw new SettingException(problem);
-        });
+    /** Throws if a configuration file is not UTF-8, or has line ends that hide settings. Any other check would blame a setting. */
+    public static void checkFiles(Config config, ClassLoader loader) {
+        try {
+            ConfigFiles.check(config, loader);
+        } catch (ConfigurationException e) {
+            throw new SettingException(String.valueOf(e.getMessage()));
+        }
     }
 }

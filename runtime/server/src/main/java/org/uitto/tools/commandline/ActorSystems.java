@@ -3,7 +3,6 @@ package org.uitto.tools.commandline;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigParseOptions;
 import java.net.BindException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +18,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.Raft;
 import org.uitto.settings.NodeConfig;
+import org.uitto.settings.internal.ConfigFiles;
 
 /**
  * Starts and stops the actor systems of the commands, and turns configuration errors into messages for the operator.
@@ -47,20 +47,21 @@ public final class ActorSystems {
         if (!Files.isRegularFile(file)) {
             throw new SettingsRefused(file + ": no such file. Specify a file such as config/node-a.conf.");
         }
-        FileEncoding.problem(file).ifPresent(problem -> {
-            throw new SettingsRefused(problem);
-        });
         try {
-            // Absolute, so that includes are resolved relative to the file.
-            Config own = ConfigFactory.parseFile(
-                    file.toAbsolutePath().toFile(),
-                    ConfigParseOptions.defaults().setAllowMissing(false).setIncluder(FileEncoding.checkingIncluder()));
-            return resolver.apply(FileEncoding.withoutByteOrderMark(own));
+            return resolver.apply(parse(file));
         } catch (ConfigException.IO e) {
             throw new SettingsRefused(file + ": cannot read it, or a file that it includes: " + e.getMessage()
                     + ". Includes are resolved relative to the including file.");
         } catch (ConfigException e) {
-            throw new SettingsRefused(FileEncoding.problem(e).orElse(String.valueOf(e.getMessage())));
+            throw new SettingsRefused(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static Config parse(Path file) {
+        try {
+            return ConfigFiles.parse(file.toFile());
+        } catch (ConfigurationException e) {
+            throw new SettingsRefused(String.valueOf(e.getMessage()));
         }
     }
 

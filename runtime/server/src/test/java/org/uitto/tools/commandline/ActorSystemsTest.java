@@ -67,11 +67,11 @@ class ActorSystemsTest {
     }
 
     @Test
-    void aCommentInLatin1ChangesNothing() throws IOException {
+    void refusesLatin1InAComment() throws IOException {
         Path file = Files.writeString(
                 folder.resolve("node.conf"), "# gr\u00fcn\nuitto.node = a", StandardCharsets.ISO_8859_1);
 
-        assertEquals("a", ActorSystems.load(file).getString("uitto.node"));
+        assertRefused(file, file);
     }
 
     @Test
@@ -90,6 +90,6 @@ class ActorSystemsTest {
         SettingsRefused refusal = assertThrows(SettingsRefused.class, () -> ActorSystems.load(file));
 
         String message = String.valueOf(refusal.getMessage());
-        assertTrue(message.startsWith(named + ": it is saved as UTF-16"), message);
+        assertTrue(message.startsWith(named + ": line 1 is not valid UTF-8"), message);
     }
 }

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.uitto.tools.commandline.CompletionCommand;
+import org.uitto.tools.terminal.TextTable;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.IHelpSectionRenderer;
@@ -48,8 +49,12 @@ public final class CommandList {
     }
 
     private String render(Help help) {
-        int width =
-                entries.stream().mapToInt(entry -> entry.name.length()).max().orElse(0);
+        TextTable table = new TextTable(
+                entries.stream()
+                        .map(entry -> List.of(entry.name, entry.summary))
+                        .toList(),
+                Integer.MAX_VALUE,
+                _ -> false);
         StringBuilder text = new StringBuilder();
         String heading = "";
         for (Entry entry : entries) {
@@ -57,8 +62,8 @@ public final class CommandList {
                 heading = entry.task;
                 text.append("%n%s:%n".formatted(heading));
             }
-            String padding = " ".repeat(width - entry.name.length());
-            text.append("  %s%s  %s%n".formatted(help.colorScheme().commandText(entry.name), padding, entry.summary));
+            String rest = table.line(List.of(entry.name, entry.summary)).substring(entry.name.length());
+            text.append("  %s%s%n".formatted(help.colorScheme().commandText(entry.name), rest));
         }
         return text
                 + "%nRun '%s COMMAND --help' for details.%n"

@@ -3,6 +3,7 @@ package org.uitto.tools.operations;
 import java.util.ArrayList;
 import java.util.List;
 import org.uitto.balance.BalancePlan;
+import org.uitto.tools.terminal.TextTable;
 
 /** Renders a plan as text: the moves, and each node's load before and after. */
 final class BalanceTable {
@@ -20,7 +21,7 @@ final class BalanceTable {
                         String.valueOf(share.replicasAfter()),
                         String.valueOf(share.leads()),
                         String.valueOf(share.leadsAfter()))));
-        lines.addAll(StatusTable.aligned(rows));
+        lines.addAll(TextTable.aligned(rows));
         return lines;
     }
 }

@@ -17,6 +17,7 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.OutputFormat;
+import org.uitto.tools.terminal.TextTable;
 import picocli.CommandLine;
 
 /** The groups of an entity type with their slices, entity counts and voters, and the split in progress. */
@@ -48,7 +49,7 @@ record EntityGroupTable(ClusterSharding sharding, EntityTypeKey<?> key, GroupLay
                 silent.add(group.name());
             }
         }
-        StatusTable.aligned(rows).forEach(row -> format.printText(command.getOut(), row));
+        TextTable.aligned(rows).forEach(row -> format.printText(command.getOut(), row));
         layout.pending().ifPresent(split -> format.printText(command.getOut(), describe(key, split)));
         silent.forEach(group -> command.getErr().println(group + " did not count its entities. See \"status\"."));
         return silent.isEmpty() ? ExitCode.OK : ExitCode.FAILED;

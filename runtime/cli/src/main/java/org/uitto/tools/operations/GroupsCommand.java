@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.uitto.log.GroupId;
 import org.uitto.tools.commandline.ExitCode;
+import org.uitto.tools.terminal.TextTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -48,7 +49,7 @@ public final class GroupsCommand extends ClusterCommand {
                                             .map(SharedTypes.SharedType::name)
                                             .toList()));
         }
-        (byNodes ? PlacementTable.of(view) : StatusTable.aligned(rows)).forEach(row -> format.printText(out, row));
+        (byNodes ? PlacementTable.of(view) : TextTable.aligned(rows)).forEach(row -> format.printText(out, row));
         if (byNodes) {
             format.printText(out, PlacementTable.LEGEND);
         }

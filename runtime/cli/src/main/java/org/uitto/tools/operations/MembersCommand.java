@@ -32,6 +32,7 @@ import org.uitto.tools.commandline.OutputFormat;
 import org.uitto.tools.operations.ArgumentTypes.NewMember;
 import org.uitto.tools.operations.ArgumentTypes.Replacement;
 import org.uitto.tools.operations.ClusterView.Replica;
+import org.uitto.tools.terminal.TextTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -114,7 +115,7 @@ public final class MembersCommand {
                         .forEach(member -> format.printJson(out, () -> member));
             });
         }
-        StatusTable.aligned(rows).forEach(row -> format.printText(out, row));
+        TextTable.aligned(rows).forEach(row -> format.printText(out, row));
         if (groups.isEmpty() && !view.problems().isEmpty()) {
             view.problems().forEach(this::printError);
             exitCode = ExitCode.FAILED;

@@ -26,6 +26,7 @@ import org.uitto.Operations;
 import org.uitto.balance.NodesStatus;
 import org.uitto.log.NodeId;
 import org.uitto.tools.commandline.ExitCode;
+import org.uitto.tools.terminal.TextTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -207,7 +208,7 @@ public final class NodesCommand extends ClusterCommand {
                         each.address(),
                         each.zone().orElse("-"),
                         (each.isResponsive() ? "up" : "silent") + (each.isRetiring() ? ", retiring" : ""))));
-        StatusTable.aligned(rows).forEach(this::printText);
+        TextTable.aligned(rows).forEach(this::printText);
         status.decisions()
                 .forEach(decision ->
                         printText(Instant.ofEpochSecond(decision.atMillis() / 1_000) + " " + decision.text()));

@@ -9,6 +9,7 @@ import java.util.function.Predicate;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
+import org.uitto.tools.terminal.TextTable;
 
 /** Renders the placement of replicas as a table, with a row for each group and a column for each node. */
 final class PlacementTable {
@@ -40,7 +41,7 @@ final class PlacementTable {
                 nodes.stream()
                         .map(node -> count(view, group -> leads(view, group, node)))
                         .toList()));
-        return StatusTable.aligned(rows);
+        return TextTable.aligned(rows);
     }
 
     private static List<String> row(String name, List<String> cells) {

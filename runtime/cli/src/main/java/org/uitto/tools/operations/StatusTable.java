@@ -17,6 +17,7 @@ import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.PeerStatus;
 import org.uitto.tools.operations.ClusterView.Replica;
+import org.uitto.tools.terminal.TextTable;
 
 /** Renders the status of a cluster as a table, with one row for each replica. */
 final class StatusTable {
@@ -51,7 +52,7 @@ final class StatusTable {
                     replica -> rows.add(row(replica, view.asSeenByLeader(replica), view.isNonMember(replica), types)));
             types.in(group).forEach(type -> rows.add(rowOf(type, HEADER.size() + 1, HEADER.size() - 1)));
         });
-        List<String> lines = new ArrayList<>(aligned(rows));
+        List<String> lines = new ArrayList<>(TextTable.aligned(rows));
         lines.addAll(problems);
         lines.addAll(view.advice());
         lines.addAll(oldVersions(view));
@@ -208,26 +209,5 @@ final class StatusTable {
     /** Returns the name of a constant in lower case, with hyphens. */
     static String kebabCase(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
-
-    /** Formats {@code rows} as lines with aligned columns. */
-    static List<String> aligned(List<List<String>> rows) {
-        int columns = rows.getFirst().size();
-        int[] widths = new int[columns];
-        for (List<String> row : rows) {
-            for (int column = 0; column < columns; column++) {
-                widths[column] = Math.max(widths[column], row.get(column).length());
-            }
-        }
-        List<String> lines = new ArrayList<>();
-        for (List<String> row : rows) {
-            StringBuilder line = new StringBuilder();
-            for (int column = 0; column < columns; column++) {
-                String cell = row.get(column);
-                line.append(cell).append(" ".repeat(widths[column] - cell.length() + 2));
-            }
-            lines.add(line.toString().stripTrailing());
-        }
-        return lines;
     }
 }

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.uitto.tools.terminal.ScreenLine;
 import org.uitto.tools.terminal.ScreenLine.Style;
+import org.uitto.tools.terminal.TextTable;
 
 /**
  * One frame of {@code top}: the problems, then the nodes, then the groups.
@@ -111,7 +112,7 @@ record TopScreen(ClusterView view, List<GroupRates> groups, LocalTime time, List
     }
 
     private static List<ScreenLine> table(List<List<String>> rows) {
-        List<String> aligned = StatusTable.aligned(rows);
+        List<String> aligned = TextTable.aligned(rows);
         List<ScreenLine> lines = new ArrayList<>();
         for (int row = 0; row < rows.size(); row++) {
             List<String> cells = rows.get(row);

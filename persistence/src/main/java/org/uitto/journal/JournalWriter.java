@@ -64,8 +64,7 @@ final class JournalWriter {
         this.opener = opener;
         this.completionExecutor = completionExecutor;
         this.watch = watch;
-        this.thread = new Thread(this::run, "uitto-journal-writer");
-        thread.setDaemon(true);
+        this.thread = Thread.ofPlatform().daemon().name("uitto-journal-writer").unstarted(this::run);
     }
 
     void start() {
@@ -111,11 +110,8 @@ final class JournalWriter {
     }
 
     private void run() {
-        ExecutorService background = Executors.newSingleThreadExecutor(task -> {
-            Thread backgroundThread = new Thread(task, "uitto-journal-chores");
-            backgroundThread.setDaemon(true);
-            return backgroundThread;
-        });
+        ExecutorService background = Executors.newSingleThreadExecutor(
+                Thread.ofPlatform().daemon().name("uitto-journal-chores").factory());
         try {
             boolean shouldOpen = true;
             while (shouldOpen) {

@@ -9,7 +9,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import org.uitto.tools.commandline.DaemonThreads;
 
 /** Terminates TLS in front of a port on loopback. */
 final class TlsProxy implements AutoCloseable {
@@ -22,7 +21,7 @@ final class TlsProxy implements AutoCloseable {
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(keys.getKeyManagers(), null, null);
         server = tls.getServerSocketFactory().createServerSocket(0, 0, InetAddress.getLoopbackAddress());
-        DaemonThreads.start("proxy", () -> accept(target));
+        Thread.ofPlatform().daemon().name("proxy").start(() -> accept(target));
     }
 
     String url() {
@@ -34,8 +33,8 @@ final class TlsProxy implements AutoCloseable {
             while (true) {
                 Socket browser = server.accept();
                 Socket node = new Socket(InetAddress.getLoopbackAddress(), target);
-                DaemonThreads.start("proxy-in", () -> copy(browser, node));
-                DaemonThreads.start("proxy-out", () -> copy(node, browser));
+                Thread.ofPlatform().daemon().name("proxy-in").start(() -> copy(browser, node));
+                Thread.ofPlatform().daemon().name("proxy-out").start(() -> copy(node, browser));
             }
         } catch (IOException _) {
             // The proxy or its node has stopped.

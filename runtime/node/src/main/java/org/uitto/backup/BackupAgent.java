@@ -109,11 +109,8 @@ final class BackupAgent {
 
     /** Starts the threads, which end with the actor system. */
     static void start(BackupSetup setup, Supplier<CompletionStage<List<Report>>> reports) {
-        ExecutorService uploads = Executors.newSingleThreadExecutor(task -> {
-            Thread thread = new Thread(task, "uitto-backup-uploads");
-            thread.setDaemon(true);
-            return thread;
-        });
+        ExecutorService uploads = Executors.newSingleThreadExecutor(
+                Thread.ofPlatform().daemon().name("uitto-backup-uploads").factory());
         new BackupAgent(setup, uploads, reports).start(uploads);
     }
 

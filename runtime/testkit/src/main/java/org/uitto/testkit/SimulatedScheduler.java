@@ -27,28 +27,18 @@ final class SimulatedScheduler extends AbstractScheduler implements Platform {
 
     private static final long CPU_NANOS_PER_TEST = 1_000;
     private static final Duration JOIN_TIMEOUT = Duration.ofHours(1);
-    private static final ThreadLocal<@Nullable World> BOOTING = new ThreadLocal<>();
+
+    /** The world of the actor system that this thread is starting. */
+    static final ScopedValue<World> BOOTING = ScopedValue.newInstance();
 
     private final World world;
     private final SeededRandom random;
 
     SimulatedScheduler(Config config, LoggingAdapter log, ThreadFactory threadFactory) {
-        World booting = BOOTING.get();
-        if (booting == null) {
-            throw new IllegalStateException(
-                    "The simulated scheduler can only be used in an actor system that World.boot starts");
-        }
+        World booting = BOOTING.orElseThrow(() -> new IllegalStateException(
+                "The simulated scheduler can only be used in an actor system that World.boot starts"));
         this.world = booting;
         this.random = booting.random("platform");
-    }
-
-    /** Sets the world for the scheduler of the next system that this thread starts; null clears it. */
-    static void setBootingWorld(@Nullable World world) {
-        if (world == null) {
-            BOOTING.remove();
-        } else {
-            BOOTING.set(world);
-        }
     }
 
     @Override

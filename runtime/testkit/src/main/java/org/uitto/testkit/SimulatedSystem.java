@@ -62,17 +62,13 @@ public final class SimulatedSystem {
         ActorSystemSetup setup = ActorSystemSetup.create(
                 BootstrapSetup.create().withConfig(config.config()).withClassloader(config.loader()),
                 new WorldSetup(world));
-        SimulatedScheduler.setBootingWorld(world);
-        try {
-            ActorSystem<Spawn<?>> system = BlockContext.withBlockContext(
-                    new DrainingBlockContext(world),
-                    () -> ActorSystem.create(LogSilencer.behavior(guardian()), name, setup));
-            Adapter.toClassic(system).eventStream().subscribe(new ActorFailureDetector(world), Logging.Error.class);
-            world.drain();
-            return new SimulatedSystem(system);
-        } finally {
-            SimulatedScheduler.setBootingWorld(null);
-        }
+        ActorSystem<Spawn<?>> system = ScopedValue.where(SimulatedScheduler.BOOTING, world)
+                .call(() -> BlockContext.withBlockContext(
+                        new DrainingBlockContext(world),
+                        () -> ActorSystem.create(LogSilencer.behavior(guardian()), name, setup)));
+        Adapter.toClassic(system).eventStream().subscribe(new ActorFailureDetector(world), Logging.Error.class);
+        world.drain();
+        return new SimulatedSystem(system);
     }
 
     /** Removes the actors of a crashed incarnation from this system. */

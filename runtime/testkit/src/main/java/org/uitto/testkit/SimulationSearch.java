@@ -208,9 +208,7 @@ public final class SimulationSearch {
     private Result run(Duration every, Consumer<Result> progress) throws InterruptedException {
         List<Thread> threads = new ArrayList<>();
         for (int i = 1; i <= plan.threadCount(); i++) {
-            Thread thread = new Thread(this::search, "simulation-" + i);
-            thread.setDaemon(true);
-            threads.add(thread);
+            threads.add(Thread.ofPlatform().daemon().name("simulation-" + i).unstarted(this::search));
         }
         threads.forEach(Thread::start);
         try {

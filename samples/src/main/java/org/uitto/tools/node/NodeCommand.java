@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.faults.InducedFaults;
 import org.uitto.tools.commandline.ActorSystems;
-import org.uitto.tools.commandline.DaemonThreads;
 import org.uitto.tools.commandline.EnvironmentSettings;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.SettingsRefused;
@@ -98,7 +97,7 @@ public final class NodeCommand implements Callable<Integer> {
     }
 
     private static void exitAtEndOf(InputStream input, Consumer<String> lines) {
-        DaemonThreads.start("parent-watch", () -> {
+        Thread.ofPlatform().daemon().name("parent-watch").start(() -> {
             try (BufferedReader reader = new BufferedReader(new InputStreamReader(input, StandardCharsets.UTF_8))) {
                 for (String line = reader.readLine(); line != null; line = reader.readLine()) {
                     lines.accept(line);

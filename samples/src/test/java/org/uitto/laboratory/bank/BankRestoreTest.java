@@ -44,7 +44,6 @@ import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.internal.run.Run;
 import org.uitto.samples.accounts.Account;
 import org.uitto.tools.commandline.ActorSystems;
-import org.uitto.tools.commandline.DaemonThreads;
 import org.uitto.tools.server.LoopbackPorts;
 
 /**
@@ -186,7 +185,7 @@ class BankRestoreTest {
                         }
                     }
                 },
-                task -> DaemonThreads.start("teller", task));
+                Thread.ofPlatform().daemon().name("teller")::start);
     }
 
     private static EntityRef<Account.Command> account(ActorSystem<?> system, int number) {

@@ -59,7 +59,7 @@ public final class ConsoleServer implements AutoCloseable {
 
     private final Map<String, Function<QueryString, ObjectNode>> endpoints;
     private final HttpServer server;
-    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final String secret;
 
     /**

@@ -26,7 +26,6 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.log.GroupId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.MessageStatus;
-import org.uitto.tools.commandline.DaemonThreads;
 import org.uitto.tools.console.ConsoleServer;
 import org.uitto.tools.operations.Finding.Kind;
 
@@ -89,7 +88,8 @@ final class ConsoleMonitor {
         Sample known = latest;
         Duration age = known == null ? MAX_AGE : since(known.nanos());
         if (sampling == null || (sampling.isDone() && age.compareTo(INTERVAL) >= 0)) {
-            sampling = CompletableFuture.supplyAsync(this::sample, task -> DaemonThreads.start("console-sample", task));
+            sampling = CompletableFuture.supplyAsync(
+                    this::sample, Thread.ofPlatform().daemon().name("console-sample")::start);
         }
         return known != null && age.compareTo(MAX_AGE) < 0 ? CompletableFuture.completedFuture(known) : sampling;
     }
@@ -176,7 +176,7 @@ final class ConsoleMonitor {
     private List<Finding> messageFindings(ClusterView view) {
         if (readingBacklog.isDone() && backlogWithin(MESSAGES_INTERVAL, view).isEmpty()) {
             readingBacklog = CompletableFuture.runAsync(
-                    () -> readBacklog(view), task -> DaemonThreads.start("console-messages", task));
+                    () -> readBacklog(view), Thread.ofPlatform().daemon().name("console-messages")::start);
             readingBacklog
                     .copy()
                     .completeOnTimeout(null, INTERVAL.toMillis(), TimeUnit.MILLISECONDS)

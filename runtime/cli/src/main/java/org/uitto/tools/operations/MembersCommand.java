@@ -26,7 +26,6 @@ import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.text.internal.NameSuggester;
-import org.uitto.tools.commandline.DaemonThreads;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.commandline.OutputFormat;
 import org.uitto.tools.operations.ArgumentTypes.NewMember;
@@ -250,7 +249,7 @@ public final class MembersCommand {
         return cluster.withClient(raft -> {
             CompletableFuture<ClusterView> all = CompletableFuture.supplyAsync(
                     () -> ClusterView.query(raft, cluster.timeout()),
-                    task -> DaemonThreads.start("uitto-cluster-view", task));
+                    Thread.ofPlatform().daemon().name("uitto-cluster-view")::start);
             GroupId group = SliceOwners.typeOf(options.group.value()).isPresent()
                     ? all.join().groupOf(options.group)
                     : options.group;

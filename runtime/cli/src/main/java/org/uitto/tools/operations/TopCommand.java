@@ -8,7 +8,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.IntConsumer;
-import org.uitto.tools.commandline.DaemonThreads;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.terminal.FullScreen;
 import org.uitto.tools.terminal.ScreenLine;
@@ -89,8 +88,11 @@ public final class TopCommand implements Callable<Integer> {
 
     private static int show(FullScreen screen, TopPoller poller) {
         BlockingQueue<Event> events = new LinkedBlockingQueue<>();
-        Thread pollingThread = DaemonThreads.start("top-looks", () -> poll(poller, events));
-        DaemonThreads.start("top-keys", () -> read(screen::key, key -> events.add(new Event.Pressed(key))));
+        Thread pollingThread = Thread.ofPlatform().daemon().name("top-looks").start(() -> poll(poller, events));
+        Thread.ofPlatform()
+                .daemon()
+                .name("top-keys")
+                .start(() -> read(screen::key, key -> events.add(new Event.Pressed(key))));
         screen.show(List.of(ScreenLine.plain("Querying the nodes ...")), screen.size());
         Optional<TopScreen> frame = Optional.empty();
         TopScreen.Order order = TopScreen.Order.WRITES;

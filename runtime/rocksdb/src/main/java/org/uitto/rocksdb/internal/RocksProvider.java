@@ -82,11 +82,7 @@ public final class RocksProvider implements StoreProvider {
     }
 
     private static ThreadFactory threads(String name) {
-        return task -> {
-            Thread thread = new Thread(task, "uitto-store-" + name);
-            thread.setDaemon(true);
-            return thread;
-        };
+        return Thread.ofPlatform().daemon().name("uitto-store-" + name).factory();
     }
 
     @Override

@@ -7,7 +7,6 @@ import com.ibm.etcd.api.SnapshotResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.concurrent.CancellationException;
 import org.uitto.samples.etcd.database.DatabaseFile;
-import org.uitto.tools.commandline.DaemonThreads;
 
 /**
  * Streams a snapshot to a client in etcd's format: a database file followed by its SHA-256 hash, which tools use to
@@ -36,7 +35,7 @@ final class SnapshotSender {
 
     /** Sends {@code state} on a dedicated thread, which blocks while the client is not reading. */
     void start(Store state) {
-        DaemonThreads.start("etcd-snapshot", () -> send(state));
+        Thread.ofPlatform().daemon().name("etcd-snapshot").start(() -> send(state));
     }
 
     private void send(Store state) {

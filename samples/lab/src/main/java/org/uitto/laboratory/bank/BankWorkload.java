@@ -23,7 +23,6 @@ import org.uitto.laboratory.cluster.ClosedLoopLoadGenerator;
 import org.uitto.laboratory.internal.run.Run;
 import org.uitto.samples.accounts.Account;
 import org.uitto.samples.accounts.Teller;
-import org.uitto.tools.commandline.DaemonThreads;
 
 /** The bank's workload: alternates between one second of transfers and an audit of all balances. */
 final class BankWorkload {
@@ -49,7 +48,7 @@ final class BankWorkload {
     void open() throws InterruptedException, ExecutionException, TimeoutException {
         askAll(number -> deposit(number, BankResults.OPENING_BALANCE));
         audit();
-        DaemonThreads.start("bank", this::work);
+        Thread.ofPlatform().daemon().name("bank").start(this::work);
     }
 
     /** Stops after a final audit. */

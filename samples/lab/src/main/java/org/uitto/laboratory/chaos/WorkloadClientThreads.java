@@ -16,7 +16,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.testkit.Operation;
 import org.uitto.testkit.Operation.Outcome;
 import org.uitto.tools.commandline.ActorSystems;
-import org.uitto.tools.commandline.DaemonThreads;
 
 /** All clients of a run, each on its own thread, spread over a few actor systems that find the leader independently. */
 final class WorkloadClientThreads implements AutoCloseable {
@@ -89,17 +88,20 @@ final class WorkloadClientThreads implements AutoCloseable {
     }
 
     private void start(Random random, ClientStep step) {
-        threads.add(DaemonThreads.start("client-" + threads.size(), () -> {
-            try {
-                while (!stopping) {
-                    boolean ok = step.run() == Outcome.OK;
-                    TimeUnit.MILLISECONDS.sleep(
-                            random.nextInt(2 * MEAN_THINK_MILLIS) + (ok ? 0 : AFTER_FAILURE_MILLIS));
-                }
-            } catch (InterruptedException _) {
-                // The run is over.
-            }
-        }));
+        threads.add(Thread.ofPlatform()
+                .daemon()
+                .name("client-" + threads.size())
+                .start(() -> {
+                    try {
+                        while (!stopping) {
+                            boolean ok = step.run() == Outcome.OK;
+                            TimeUnit.MILLISECONDS.sleep(
+                                    random.nextInt(2 * MEAN_THINK_MILLIS) + (ok ? 0 : AFTER_FAILURE_MILLIS));
+                        }
+                    } catch (InterruptedException _) {
+                        // The run is over.
+                    }
+                }));
     }
 
     /** Stops the clients after their current operations. */

@@ -12,7 +12,6 @@ import org.uitto.laboratory.cluster.ReplicaStatuses;
 import org.uitto.laboratory.internal.run.Run;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
-import org.uitto.tools.commandline.DaemonThreads;
 
 /** The demo's output: one line per event and, in a terminal, a live status area below. */
 final class DemoConsoleOutput {
@@ -37,7 +36,7 @@ final class DemoConsoleOutput {
     /** Completes when Enter is pressed; never if standard input is closed. */
     static CompletableFuture<Void> enter() {
         CompletableFuture<Void> entered = new CompletableFuture<>();
-        DaemonThreads.start("enter-watch", () -> {
+        Thread.ofPlatform().daemon().name("enter-watch").start(() -> {
             try {
                 for (int read = System.in.read(); read >= 0; read = System.in.read()) {
                     if (read == '\n') {

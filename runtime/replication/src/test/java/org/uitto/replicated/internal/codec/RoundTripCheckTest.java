@@ -410,6 +410,15 @@ final class RoundTripCheckTest {
                 items = List.copyOf(items);
             }
         }
+        record Switching(Object unit) {
+            @SuppressWarnings("unused") // Its switch puts a dynamic constant into the class file.
+            boolean isDays() {
+                return switch (unit) {
+                    case TimeUnit.DAYS -> true;
+                    default -> false;
+                };
+            }
+        }
         record Prefixed(String text) {
             @Override
             public String text() {
@@ -419,6 +428,8 @@ final class RoundTripCheckTest {
 
         assertFalse(RecordAnalysis.computesComponents(Box.class));
         assertFalse(RecordAnalysis.computesComponents(Validated.class));
+        assertFalse(RecordAnalysis.computesComponents(Switching.class));
+        assertTrue(RecordAnalysis.onlyStoresComponents(Switching.class));
         assertTrue(RecordAnalysis.computesComponents(Prefixed.class));
     }
 

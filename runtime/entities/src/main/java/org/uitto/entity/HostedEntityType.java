@@ -106,7 +106,7 @@ final class HostedEntityType<Command> {
         this.autoSplitter = new AutoSplitter(router, key);
         this.admission = new MoveAdmission(node, key, this::startOthers);
         if (entity.hasConstraints()) {
-            var unused = ReleaseId.of(system); // The first call reads the class path, which must not block a replica.
+            var _ = ReleaseId.of(system); // The first call reads the class path, which must not block a replica.
         }
     }
 
@@ -224,7 +224,7 @@ final class HostedEntityType<Command> {
 
         CompletableFuture<Participation> participation =
                 node.checks().participation(node.raftGroupOf(key.group())).toCompletableFuture();
-        var unused = participation.thenCompose(this::readIfNeeded).whenComplete((read, failure) -> {
+        var _ = participation.thenCompose(this::readIfNeeded).whenComplete((read, failure) -> {
             if (failure == null) {
                 onLayout(read);
                 router.offer(read);

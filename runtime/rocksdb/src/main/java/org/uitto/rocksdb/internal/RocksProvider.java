@@ -61,7 +61,7 @@ public final class RocksProvider implements StoreProvider {
         files = settings.checkpoints();
         options = new RocksOptions(settings.memoryBytes());
         measure();
-        var unused = monitor.scheduleWithFixedDelay(this::measure, 1, 1, TimeUnit.SECONDS);
+        var _ = monitor.scheduleWithFixedDelay(this::measure, 1, 1, TimeUnit.SECONDS);
         LOG.info(
                 "Disk store started in {}, with up to {} MiB of native memory",
                 directory.path(),

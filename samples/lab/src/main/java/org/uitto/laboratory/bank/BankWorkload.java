@@ -100,7 +100,7 @@ final class BankWorkload {
     /** Measures latency at a fixed rate, independent of replies, to avoid coordinated omission. */
     private void probe() {
         long sentNanos = System.nanoTime();
-        var unused = deposit(randomAccount(), 0)
+        var _ = deposit(randomAccount(), 0)
                 .whenCompleteAsync(
                         (_, failure) -> {
                             if (failure == null) {

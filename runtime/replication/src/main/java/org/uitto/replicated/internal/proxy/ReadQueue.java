@@ -11,13 +11,13 @@ import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReadToken;
-import org.uitto.replicated.internal.protocol.RetrySchedule;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
+import org.uitto.replicated.internal.protocol.RetrySchedule;
 import org.uitto.replicated.internal.proxy.CommandPacker.Packed;
 
 /**
@@ -388,7 +388,8 @@ final class ReadQueue {
     private boolean isOverdue(SentReads reads, long nowNanos) {
         long lateNanos = nowNanos
                 - reads.batch().sampleProgress(nowNanos)
-                - RetrySchedule.nanosAfter(settings.suspectAfter(), reads.batch().sendCount());
+                - RetrySchedule.nanosAfter(
+                        settings.suspectAfter(), reads.batch().sendCount());
         return lateNanos >= RetryTimeouts.MAX_SUSPENSION_NANOS
                 || (lateNanos >= 0 && !isReceivingFrom.test(reads.replica()));
     }

@@ -210,7 +210,7 @@ final class RolloutTracker {
             release = CompletableFuture.supplyAsync(
                     () -> releaseOf(system), system.dispatchers().lookup(DispatcherSelector.blocking()));
         }
-        var unused = release.thenAccept(own -> checks.execute(() -> task.accept(own)));
+        var _ = release.thenAccept(own -> checks.execute(() -> task.accept(own)));
     }
 
     private static long releaseOf(ActorSystem<?> system) {

@@ -330,7 +330,7 @@ final class RoundTripCheckTest {
         KryoCodec codec = KryoCodec.get(KIT.system());
         StoredValue stored = StoredValue.of(codec.rest(new Box("text")));
         ClassShapes copy = StoredValue.ofBytes(stored.toBytes(), codec).shapes();
-        var unused = copy.and(codec.rest(new Shelf(List.of(), "")).shapes());
+        var _ = copy.and(codec.rest(new Shelf(List.of(), "")).shapes());
 
         assertEquals(
                 Optional.empty(),

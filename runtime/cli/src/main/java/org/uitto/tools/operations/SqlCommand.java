@@ -1,5 +1,8 @@
 package org.uitto.tools.operations;
 
+import java.util.function.UnaryOperator;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermissions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.typesafe.config.ConfigException;
@@ -123,7 +126,7 @@ public final class SqlCommand extends ClusterCommand {
             Set<String> tables = new HashSet<>();
             queries.forEach(query -> tables.addAll(database.tablesIn(query)));
             if (queries.isEmpty() && output == null) {
-                printColumns(cluster.withSystem(system -> {
+                printColumns(database, cluster.withSystem(system -> {
                     SqlCopy copy = new SqlCopy(database, system, viewOf(system));
                     Map<String, List<Field>> columns = copy.describeAll();
                     copy.notices.forEach(this::printError);
@@ -198,7 +201,9 @@ public final class SqlCommand extends ClusterCommand {
         printer.finish();
     }
 
-    private void printColumns(Map<String, List<Field>> tables) {
+    /** The table for people has the names as a query must write them. */
+    private void printColumns(SqlDatabase database, Map<String, List<Field>> tables) {
+        UnaryOperator<String> shown = printedFormat() == Format.TABLE ? database::nameInQueries : name -> name;
         ResultPrinter printer = new ResultPrinter(
                 printedFormat(),
                 Stream.of("table", "column", "type")
@@ -206,17 +211,17 @@ public final class SqlCommand extends ClusterCommand {
                         .toList(),
                 this::printLine);
         tables.forEach((table, fields) ->
-                fields.forEach(field -> printer.add(Stream.of(table, field.name(), field.type())
+                fields.forEach(field -> printer.add(Stream.of(shown.apply(table), shown.apply(field.name()), field.type())
                         .map(cell -> format.isJson() ? JsonWriter.toJson(cell) : cell)
                         .toList())));
         printer.finish();
     }
 
-    /** The file gets its name only when it is complete. */
+    /** The file gets its name only when it is complete. Only its owner can read it, also while it is written. */
     private void write(SqlCopy copy, Path file) {
-        Path partial = file.resolveSibling(
-                file.getFileName() + "." + ProcessHandle.current().pid() + ".partial");
         try {
+            Path folder = Files.createTempDirectory(file.toAbsolutePath().getParent(), file.getFileName() + ".partial");
+            Path partial = folder.resolve(file.getFileName());
             try {
                 if (writes(DATABASE)) {
                     copy.database.writeDatabase(partial);
@@ -225,9 +230,17 @@ public final class SqlCommand extends ClusterCommand {
                 } else {
                     writeText(copy, partial);
                 }
+                if (Files.getFileStore(partial).supportsFileAttributeView(PosixFileAttributeView.class)) {
+                    Files.setPosixFilePermissions(partial, PosixFilePermissions.fromString("rw-------"));
+                }
                 Files.move(partial, file);
             } finally {
-                Files.deleteIfExists(partial);
+                try (Stream<Path> left = Files.list(folder)) {
+                    for (Path each : left.toList()) {
+                        Files.delete(each);
+                    }
+                }
+                Files.delete(folder);
             }
         } catch (IOException | UncheckedIOException e) {
             throw new SqlFailure("Cannot write " + file + ": " + e, e);

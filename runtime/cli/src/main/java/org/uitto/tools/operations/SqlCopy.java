@@ -1,5 +1,8 @@
 package org.uitto.tools.operations;
 
+import java.util.concurrent.CancellationException;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -51,6 +54,8 @@ final class SqlCopy {
 
     /** The fields of the present type that only some of its groups have. */
     private final Set<String> partialFields = new TreeSet<>();
+
+    private final SharedKillSwitch stop = KillSwitches.shared("sql-copy");
 
     private long rowCount;
     private long skippedCount;
@@ -108,7 +113,7 @@ final class SqlCopy {
                     + ". Read them with \"uitto export\".");
         }
         try {
-            BlockingStreams.forEach(TypeScans.of(system, view, wanted).all(format), system, page -> {
+            BlockingStreams.forEach(TypeScans.of(system, view, wanted).all(format).via(stop.flow()), system, page -> {
                 add(page, skipAdvice);
                 progress.show(page.progress(), rowCount);
             });
@@ -120,6 +125,12 @@ final class SqlCopy {
         }
         createTable();
         TypeScans.differentMoments(moments.stream().map(Moment::group).toList()).ifPresent(notices::add);
+    }
+
+    /** Makes the running {@link #load} or query fail. Thread-safe. */
+    void interrupt() {
+        stop.abort(new CancellationException());
+        database.interrupt();
     }
 
     /** The pages of a type follow each other, because a type is in one log or has groups of its own. */
@@ -188,6 +199,8 @@ final class SqlCopy {
             notices.add(
                     "The column " + path
                             + " has only microseconds, because DuckDB has no correct dates for all its values with nanoseconds.");
+        } else if (column.type().equals(Column.INEXACT_INTERVAL)) {
+            notices.add("The column " + path + " has only microseconds, because an INTERVAL has no nanoseconds.");
         }
         column.parts().forEach(part -> noteTypes(pathOf(path, column, part), part));
     }
@@ -203,7 +216,7 @@ final class SqlCopy {
             }
             throw new SqlFailure(
                     message.lines().findFirst().orElseThrow() + " The responding nodes have the entity types "
-                            + TypeScans.typesIn(view) + ". Put a name with a hyphen in double quotes.",
+                            + TypeScans.typesIn(view).stream().map(database::nameInQueries).toList() + ".",
                     e);
         }
     }

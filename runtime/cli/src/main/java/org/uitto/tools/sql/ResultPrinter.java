@@ -1,5 +1,14 @@
 package org.uitto.tools.sql;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -34,6 +43,15 @@ public final class ResultPrinter {
     /** A spreadsheet may evaluate a cell that starts like this. */
     private static final Pattern FORMULA = Pattern.compile("[\\t\\r\\n]|\\s*[=+\\-@\\uff1d\\uff0b\\uff0d\\uff20]");
 
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS, JsonReadFeature.ALLOW_LEADING_DECIMAL_POINT_FOR_NUMBERS)
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .maxNameLength(Integer.MAX_VALUE)
+                    .maxNumberLength(Integer.MAX_VALUE)
+                    .build())
+            .build();
+
     private final Format format;
     private final List<Field> fields;
     private final boolean[] isNumber;
@@ -66,8 +84,7 @@ public final class ResultPrinter {
     /** Prints a row, whose cells are JSON if the format is. */
     public void add(List<@Nullable String> row) {
         if (format == Format.JSON) {
-            lines.accept(LineEscaper.ofData("{"
-                    + join(",", i -> JsonWriter.toJson(fields.get(i).name()) + ":" + row.get(i)) + "}"));
+            lines.accept(LineEscaper.ofData(toJson(row)));
         } else if (format == Format.CSV) {
             printCsvHeaderIfFirst();
             lines.accept(join(",", i -> csv(row.get(i), isNumber[i])));
@@ -80,6 +97,41 @@ public final class ResultPrinter {
             }
         }
         rowCount++;
+    }
+
+    private String toJson(List<@Nullable String> row) {
+        StringWriter line = new StringWriter();
+        try (JsonGenerator json = JSON.createGenerator(line)) {
+            json.writeStartObject();
+            for (int i = 0; i < fields.size(); i++) {
+                json.writeFieldName(fields.get(i).name());
+                try (JsonParser cell = JSON.createParser(Objects.requireNonNullElse(row.get(i), "null"))) {
+                    copy(cell, json);
+                }
+            }
+            json.writeEndObject();
+        } catch (IOException e) {
+            throw new SqlFailure("Row " + (rowCount + 1) + " cannot be written as JSON: " + e.getMessage(), e);
+        }
+        return line.toString();
+    }
+
+    /** Keeps all digits of each number. JSON has no form for NaN and Infinity, so they become strings. */
+    private static void copy(JsonParser cell, JsonGenerator json) throws IOException {
+        for (JsonToken token = cell.nextToken(); token != null; token = cell.nextToken()) {
+            if (!token.isNumeric()) {
+                json.copyCurrentEvent(cell);
+                continue;
+            }
+            String number = cell.getText();
+            if (!Character.isDigit(number.charAt(number.length() - 1))) {
+                json.writeString(number);
+            } else if (number.startsWith(".") || number.startsWith("-.")) {
+                json.writeNumber(new BigDecimal(number).toPlainString());
+            } else {
+                json.writeNumber(number);
+            }
+        }
     }
 
     /** Prints what follows the last row. */

@@ -13,7 +13,7 @@ import org.uitto.tools.commandline.SettingsRefused;
 
 /**
  * A temporary SQL database in the memory of the operator's process. The module {@code uitto-sql} implements it. Its
- * methods block, and throw a {@link SqlFailure}. Used by one thread at a time.
+ * methods block, and throw a {@link SqlFailure}. Used by one thread at a time, apart from {@link #interrupt}.
  */
 public interface SqlDatabase extends AutoCloseable {
     /**
@@ -77,9 +77,15 @@ public interface SqlDatabase extends AutoCloseable {
     /**
      * Passes the rows of a query's result to {@code rows}. Each cell is exact, and null for NULL.
      *
-     * @param isJson whether a cell is JSON instead of text
+     * @param isJson whether a cell is JSON instead of text. It may have NaN, Infinity and numbers that start with a point
      */
     void query(String query, boolean isJson, Optional<ResultLimits> limits, Consumer<List<@Nullable String>> rows);
+
+    /** Makes the running {@link #query} fail, if there is one. Thread-safe. */
+    void interrupt();
+
+    /** Returns a name as a query must write it: in quotes if it is a keyword, or has other characters than a word. */
+    String nameInQueries(String name);
 
     void writeParquet(String query, Path file);
 

@@ -1,5 +1,9 @@
 package org.uitto.sql.internal;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.Locale;
 import java.nio.file.Path;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -28,8 +32,7 @@ import org.uitto.tools.sql.SqlFailure;
 
 /** A DuckDB database that is only in memory, and never loads an extension. */
 final class DuckDb implements SqlDatabase {
-    /** DuckDB writes these numbers without quotes, which is not JSON. The first alternative skips strings. */
-    private static final Pattern NOT_FINITE = Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"|(-?Infinity|NaN)");
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     private interface Action<T> {
         T run() throws SQLException;
@@ -37,7 +40,9 @@ final class DuckDb implements SqlDatabase {
 
     private final Limits limits;
     private final DuckDBConnection connection;
+    private final Set<String> keywords;
     private @Nullable TableLoader loader;
+    private volatile @Nullable Statement running;
 
     DuckDb(Limits limits) throws SQLException {
         Properties settings = new Properties();
@@ -58,18 +63,59 @@ final class DuckDb implements SqlDatabase {
             execute("SET enable_external_access = false");
         }
         execute("SET lock_configuration = true");
+        this.keywords = Set.copyOf(List.of(valueOf("string_agg(keyword_name, ' ') FROM duckdb_keywords()"
+                        + " WHERE keyword_category IN ('reserved', 'type_function')")
+                .split(" ")));
     }
 
     static String literal(String text) {
         return "'" + text.replace("'", "''") + "'";
     }
 
-    private void execute(String sql) throws SQLException {
+    void execute(String sql) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute(sql);
         }
     }
 
+    private String valueOf(String expression) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet result = statement.executeQuery("SELECT " + expression)) {
+            result.next();
+            return result.getString(1);
+        }
+    }
+
+    JsonNode syntaxOf(String query) throws SQLException {
+        return treeOf("json_serialize_sql", query);
+    }
+
+    JsonNode planOf(String query) throws SQLException {
+        return treeOf("json_serialize_plan", query);
+    }
+
+    private JsonNode treeOf(String function, String query) throws SQLException {
+        try {
+            return JSON.readTree(valueOf(function + "(" + literal(query) + ")::VARCHAR"));
+        } catch (JsonProcessingException e) {
+            throw new SqlFailure("The query is too complex: " + e.getOriginalMessage(), e);
+        }
+    }
+
+    /** Returns the query that has a syntax tree. */
+    String textOf(JsonNode syntax) throws SQLException {
+        return valueOf("json_deserialize_sql(" + literal(syntax.toString()) + "::JSON)");
+    }
+
+    boolean isValid(String query) {
+        try (var _ = connection.prepareStatement(query)) {
+            return true;
+        } catch (SQLException _) {
+            return false;
+        }
+    }
+
+    /** Runs statements that the operator has not written, so an error does not quote them. */
     private <T> T attempt(Action<T> action) {
         try {
             return action.run();
@@ -84,8 +130,7 @@ final class DuckDb implements SqlDatabase {
                                 + message.lines().findFirst().orElse(""),
                         e);
             }
-            // The operator has not written the statement around the query.
-            throw new SqlFailure(message.contains(" query('") ? message.split("\\s*\nLINE \\d", 2)[0] : message, e);
+            throw new SqlFailure(message.split("\\s*\nLINE \\d", 2)[0], e);
         }
     }
 
@@ -100,18 +145,16 @@ final class DuckDb implements SqlDatabase {
 
     @Override
     public Set<String> tablesIn(String query) {
-        return QueryCheck.tablesIn(treeOf("json_serialize_sql", query), limits.isRestricted());
+        return QueryCheck.tablesIn(attempt(() -> syntaxOf(query)), limits.isRestricted(), this::isKeyword);
     }
 
-    private String treeOf(String function, String query) {
-        return attempt(() -> {
-            try (Statement statement = connection.createStatement();
-                    ResultSet tree =
-                            statement.executeQuery("SELECT " + function + "(" + literal(query) + ")::VARCHAR")) {
-                tree.next();
-                return tree.getString(1);
-            }
-        });
+    private boolean isKeyword(String word) {
+        return keywords.contains(word.toLowerCase(Locale.ROOT));
+    }
+
+    @Override
+    public String nameInQueries(String name) {
+        return name.matches("[\\p{L}_][\\p{L}\\w]*") && !isKeyword(name) ? name : SqlDatabase.identifier(name);
     }
 
     @Override
@@ -135,17 +178,40 @@ final class DuckDb implements SqlDatabase {
     @Override
     public List<Field> fieldsOf(String query) {
         var unused = tablesIn(query); // Preparing several statements would run all but the last.
-        QueryCheck.requireExactDecimals(treeOf("json_serialize_plan", query), query);
-        return attempt(() -> {
-            try (PreparedStatement statement = connection.prepareStatement(query)) {
-                ResultSetMetaData result = statement.getMetaData();
-                List<Field> fields = new ArrayList<>();
-                for (int i = 1; i <= result.getColumnCount(); i++) {
-                    fields.add(new Field(result.getColumnName(i), result.getColumnTypeName(i)));
-                }
-                return fields;
+        List<Field> fields = new ArrayList<>();
+        try (PreparedStatement statement = connection.prepareStatement(query)) {
+            ResultSetMetaData result = statement.getMetaData();
+            for (int i = 1; i <= result.getColumnCount(); i++) {
+                fields.add(new Field(result.getColumnName(i), result.getColumnTypeName(i)));
             }
+        } catch (SQLException e) {
+            throw new SqlFailure(String.valueOf(e.getMessage()), e);
+        }
+        return attempt(() -> {
+            DecimalCheck.requireExact(this, query);
+            return fields;
         });
+    }
+
+    /** Returns a cast of an expression to a type in which a part, at any depth, is replaced. */
+    private static String cast(String expression, String type, String part, String replacement) {
+        String replaced = replaceIn(type, part, replacement);
+        return replaced.equals(type) ? expression : "CAST(" + expression + " AS " + replaced + ")";
+    }
+
+    /** The first alternatives skip the names of fields and the constants of enums. */
+    private static String replaceIn(String type, String part, String replacement) {
+        return Pattern.compile("\"[^\"]*\"|'[^']*'|\\b(" + part + ")(?=$|[,)\\[])")
+                .matcher(type)
+                .replaceAll(match -> match.group(1) == null ? "$0" : replacement);
+    }
+
+    /** DuckDB would write the float 0.1 with the digits of its value as a double. Its text has the shortest ones. */
+    private static String toJson(Field field, String column) {
+        String type = field.type();
+        return type.matches("JSON|DECIMAL\\([\\d, ]*\\)")
+                ? column
+                : "to_json(" + cast(cast(column, type, "FLOAT", "VARCHAR"), type, "FLOAT", "DOUBLE") + ")";
     }
 
     /** Returns a query with an expression for each column of another, which it receives as {@code #1} and so on. */
@@ -161,8 +227,7 @@ final class DuckDb implements SqlDatabase {
     public void query(
             String query, boolean isJson, Optional<ResultLimits> resultLimits, Consumer<List<@Nullable String>> rows) {
         String sql = mapColumns(query, (field, column) -> {
-                    boolean isJsonAlready = field.type().matches("JSON|DECIMAL\\([\\d, ]*\\)");
-                    String text = (isJson && !isJsonAlready ? "to_json(" + column + ")" : column) + "::VARCHAR";
+                    String text = (isJson ? toJson(field, column) : column) + "::VARCHAR";
                     return resultLimits
                             .map(limit -> "left(" + text + ", " + (limit.charCount() + 1) + ")")
                             .orElse(text);
@@ -170,6 +235,7 @@ final class DuckDb implements SqlDatabase {
                 + resultLimits.map(limit -> " LIMIT " + limit.rowCount()).orElse("");
         attempt(() -> {
             try (Statement statement = connection.createStatement()) {
+                running = statement;
                 statement.setQueryTimeout(resultLimits
                         .map(limit -> (int) limit.time().toSeconds())
                         .orElse(0));
@@ -179,10 +245,7 @@ final class DuckDb implements SqlDatabase {
                         List<@Nullable String> row = new ArrayList<>(count);
                         for (int i = 1; i <= count; i++) {
                             String cell = result.getString(i);
-                            row.add(
-                                    cell == null
-                                            ? null
-                                            : isJson ? withQuotedNumbers(cell) : shortened(cell, resultLimits));
+                            row.add(cell == null ? null : shortened(cell, resultLimits));
                         }
                         rows.accept(row);
                     }
@@ -196,9 +259,23 @@ final class DuckDb implements SqlDatabase {
                             e);
                 }
                 throw e;
+            } finally {
+                running = null;
             }
             return sql;
         });
+    }
+
+    @Override
+    public void interrupt() {
+        Statement statement = running;
+        try {
+            if (statement != null) {
+                statement.cancel();
+            }
+        } catch (SQLException _) {
+            // The query has just ended.
+        }
     }
 
     private static String shortened(String cell, Optional<ResultLimits> limits) {
@@ -208,20 +285,12 @@ final class DuckDb implements SqlDatabase {
                 : cell.substring(0, cell.offsetByCodePoints(0, max)) + "\u2026";
     }
 
-    private static String withQuotedNumbers(String json) {
-        return !json.contains("NaN") && !json.contains("Infinity")
-                ? json
-                : NOT_FINITE.matcher(json).replaceAll(match -> match.group(1) == null ? "$0" : "\"$0\"");
-    }
-
     /** DuckDB would write an integer of 128 bits, such as a sum, as a double, and an interval without its microseconds. */
     @Override
     public void writeParquet(String query, Path file) {
         String exact = mapColumns(query, (field, column) -> {
-            String type = field.type()
-                    .replaceAll("\\bU?HUGEINT\\b(?=$|[,)\\[])", "DECIMAL(38,0)")
-                    .replaceAll("\\bINTERVAL\\b(?=$|[,)\\[])", "VARCHAR");
-            return (type.equals(field.type()) ? column : "CAST(" + column + " AS " + type + ")") + " AS "
+            String integers = cast(column, field.type(), "U?HUGEINT", "DECIMAL(38,0)");
+            return cast(integers, replaceIn(field.type(), "U?HUGEINT", "DECIMAL(38,0)"), "INTERVAL", "VARCHAR") + " AS "
                     + SqlDatabase.identifier(field.name());
         });
         run("COPY (" + exact + ") TO " + literal(file.toAbsolutePath().toString()) + " (FORMAT parquet)");

@@ -1,5 +1,9 @@
 package org.uitto.sql.internal;
 
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.uitto.tools.sql.SqlDatabase;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -10,7 +14,7 @@ import java.util.TreeSet;
 import org.uitto.entity.internal.scan.Column;
 import org.uitto.tools.sql.SqlFailure;
 
-/** Checks the syntax tree and the plan that DuckDB has for a query, and finds its tables. */
+/** Checks the syntax tree that DuckDB has for a query, and finds its tables. */
 final class QueryCheck {
     private static final String ONLY_READS =
             "Only SELECT, FROM, WITH, DESCRIBE and SUMMARIZE can run here, because the tables"
@@ -20,6 +24,8 @@ final class QueryCheck {
     private static final Set<String> PURE_FUNCTIONS =
             Set.of("range", "generate_series", "unnest", "json_each", "json_tree");
 
+    private static final Pattern UNEXPECTED_WORD = Pattern.compile("at or near \"(\\w+)\"");
+
     private final Set<String> tables = new TreeSet<>();
     private final boolean isRestricted;
 
@@ -27,14 +33,16 @@ final class QueryCheck {
         this.isRestricted = isRestricted;
     }
 
-    /** Returns the names of the tables, or throws a {@link SqlFailure} unless the tree is one statement that reads. */
-    static Set<String> tablesIn(String tree, boolean isRestricted) {
-        JsonNode root = parse(tree);
+    /**
+     * Returns the names of the tables, or throws a {@link SqlFailure} unless the tree is one statement that reads.
+     *
+     * @param isKeyword whether a word needs quotes to be a name
+     */
+    static Set<String> tablesIn(JsonNode root, boolean isRestricted, Predicate<String> isKeyword) {
         if (root.path("error").asBoolean()) {
             throw new SqlFailure(
                     root.path("error_type").asText().equals("parser")
-                            ? "The query is invalid: "
-                                    + root.path("error_message").asText()
+                            ? syntaxError(root.path("error_message").asText(), isKeyword)
                             : ONLY_READS);
         } else if (root.path("statements").size() != 1) {
             throw new SqlFailure(
@@ -45,45 +53,13 @@ final class QueryCheck {
         return check.tables;
     }
 
-    private static JsonNode parse(String tree) {
-        try {
-            return new ObjectMapper().readTree(tree);
-        } catch (JsonProcessingException e) {
-            throw new SqlFailure("The query is too complex: " + e.getOriginalMessage(), e);
-        }
-    }
-
-    /**
-     * Throws a {@link SqlFailure} if DuckDB would round decimals unasked. It does so in a UNION, a CASE and the like, where
-     * the common type would need more than 38 digits, as that of two sums with different scales does.
-     *
-     * @param plan the result of {@code json_serialize_plan}
-     */
-    static void requireExactDecimals(String plan, String query) {
-        requireExactDecimals(parse(plan), query);
-    }
-
-    private static void requireExactDecimals(JsonNode node, String query) {
-        if (node.path("type").asText().equals("OPERATOR_CAST")) {
-            List<JsonNode> from = node.at("/arguments/0").findParents("scale");
-            List<JsonNode> to = node.path("return_type").findParents("scale");
-            for (int i = 0; from.size() == to.size() && i < to.size(); i++) {
-                int scale = to.get(i).path("scale").asInt();
-                int needed = from.get(i).path("scale").asInt();
-                if (scale < needed && to.get(i).path("width").asInt() == Column.MAX_DIGITS && !castsTo(scale, query)) {
-                    throw new SqlFailure("The query combines decimals with " + scale + " and " + needed
-                            + " digits after the point, and DuckDB would round the latter. Cast the former, as in sum(x)::DECIMAL(38, "
-                            + needed + ").");
-                }
-            }
-        }
-        node.forEach(child -> requireExactDecimals(child, query));
-    }
-
-    /** A plan does not show which of its casts the query has asked for. */
-    private static boolean castsTo(int scale, String query) {
-        return query.replaceAll("\\s", "")
-                .matches("(?i).*(DEC|DECIMAL|NUMERIC)\\(38(," + scale + (scale == 0 ? ")?" : ")") + "\\).*");
+    private static String syntaxError(String message, Predicate<String> isKeyword) {
+        Matcher word = UNEXPECTED_WORD.matcher(message);
+        return "The query is invalid: " + message
+                + (word.find() && isKeyword.test(word.group(1))
+                        ? ". " + word.group(1) + " is a keyword of SQL. As the name of a table or a column, it needs"
+                                + " double quotes: " + SqlDatabase.identifier(word.group(1)) + "."
+                        : "");
     }
 
     private void visit(JsonNode node) {

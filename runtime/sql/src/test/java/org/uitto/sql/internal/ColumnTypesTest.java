@@ -1,5 +1,12 @@
 package org.uitto.sql.internal;
 
+import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+import scala.concurrent.duration.FiniteDuration;
+import java.util.concurrent.TimeUnit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -120,6 +127,18 @@ class ColumnTypesTest {
 
     record Extreme(BigDecimal money, Instant never, Instant late, LocalTime fine) implements KryoSerializable {}
 
+    record Times(
+            OffsetDateTime offset,
+            ZonedDateTime zoned,
+            Duration duration,
+            FiniteDuration finite,
+            Period period,
+            OffsetTime time,
+            Year year,
+            Duration fine,
+            Duration forever)
+            implements KryoSerializable {}
+
     sealed interface Status extends KryoSerializable {}
 
     /** A case object, as Scala compiles it. */
@@ -237,6 +256,7 @@ class ColumnTypesTest {
     }
 
     private static final EntityTypeKey<RecordCommand<Order>> ORDER = RecordBehavior.typeKey("Orders");
+    private static final EntityTypeKey<RecordCommand<Times>> TIMES = RecordBehavior.typeKey("Order");
     private static final EntityTypeKey<RecordCommand<Bill>> BILL = RecordBehavior.typeKey("Bill");
     private static final EntityTypeKey<RecordCommand<Balance>> BALANCE = RecordBehavior.typeKey("Balance");
     private static final EntityTypeKey<RecordCommand<Tables>> TABLES = RecordBehavior.typeKey("Hashed");
@@ -259,6 +279,7 @@ class ColumnTypesTest {
                     sharding.init(Entity.of(EXTREME, context -> new RecordBehavior<Extreme>(context) {}));
                     sharding.init(Entity.of(PAYMENT, context -> new RecordBehavior<Payment>(context) {}));
                     sharding.init(Entity.of(ORDER, context -> new RecordBehavior<Order>(context) {}));
+                    sharding.init(Entity.of(TIMES, context -> new RecordBehavior<Times>(context) {}));
                     sharding.init(Entity.of(BILL, context -> new RecordBehavior<Bill>(context) {}));
                     sharding.init(Entity.of(TABLES, context -> new RecordBehavior<Tables>(context) {}));
                     sharding.init(Entity.of(BALANCE, BalanceRecord::new));
@@ -332,7 +353,7 @@ class ColumnTypesTest {
                 LocalTime.ofSecondOfDay(oneOf(0, random.nextInt(86_400))),
                 LocalDateTime.ofInstant(oneOf(instant(), Instant.EPOCH), ZoneOffset.UTC),
                 instant().atOffset(ZoneOffset.ofHours(2)),
-                Duration.ofNanos(random.nextLong()),
+                Duration.of(random.nextLong() / 1_000, ChronoUnit.MICROS),
                 bytes(),
                 some(() -> new Part(money(), bytes(), instant(), payment.get())),
                 Set.of(oneOf(Color.values())),
@@ -368,7 +389,7 @@ class ColumnTypesTest {
             }
             assertEquals(
                     "VARCHAR VARCHAR BOOLEAN TINYINT SMALLINT INTEGER BIGINT FLOAT DOUBLE VARCHAR VARCHAR VARCHAR INTEGER VARCHAR"
-                            + " DECIMAL(35,11) DECIMAL(37,0) UUID VARCHAR TIMESTAMP_NS DATE TIME TIMESTAMP_NS VARCHAR VARCHAR BLOB"
+                            + " DECIMAL(35,11) DECIMAL(37,0) UUID VARCHAR TIMESTAMP_NS DATE TIME TIMESTAMP_NS TIMESTAMP_NS INTERVAL BLOB"
                             + " STRUCT(price DECIMAL(35,11), bytes BLOB, \"at\" TIMESTAMP_NS, payment VARCHAR)[] VARCHAR[] BIGINT[]"
                             + " MAP(VARCHAR, DOUBLE) MAP(INTEGER, VARCHAR[]) JSON STRUCT(\"value\" INTEGER, children VARCHAR[])",
                     JSON.readTree(nodes.run(
@@ -388,7 +409,14 @@ class ColumnTypesTest {
             assertSameValue(optional.orElse(null), cell);
         } else if (value == null) {
             assertTrue(cell.isNull(), cell::toString);
-        } else if (value instanceof Double || value instanceof Float) {
+        } else if (value instanceof Float single) {
+            assertEquals(single, Float.parseFloat(text));
+            assertTrue(!Float.isFinite(single) || cell.decimalValue().stripTrailingZeros().precision() <= 9, text);
+        } else if (value instanceof OffsetDateTime zoned) {
+            assertSameValue(zoned.toInstant(), cell);
+        } else if (value instanceof Duration) {
+            assertEquals(value, Duration.parse(text.replaceFirst("(\\d+):(\\d+):(.*)", "PT$1H$2M$3S")));
+        } else if (value instanceof Double) {
             assertEquals(((Number) value).doubleValue(), Double.parseDouble(text));
         } else if (value instanceof Number) {
             assertEquals(0, new BigDecimal(value.toString()).compareTo(new BigDecimal(text)), value + " " + cell);
@@ -449,6 +477,42 @@ class ColumnTypesTest {
             assertTrue(
                     run.err().contains("Extreme.money is text") && run.err().contains("Extreme.never is text"),
                     run::err);
+        }
+    }
+
+    private static Times times(String dateTime, int length, int year) {
+        OffsetDateTime time = OffsetDateTime.parse(dateTime);
+        return new Times(
+                time,
+                time.toZonedDateTime(),
+                Duration.ofMinutes(length),
+                FiniteDuration.apply(length, TimeUnit.MINUTES),
+                Period.ofDays(length),
+                time.toOffsetTime(),
+                Year.of(year),
+                Duration.ofNanos(-length * 1_001L),
+                ChronoUnit.FOREVER.getDuration());
+    }
+
+    /** As texts, all values of the first record would be the greater ones. */
+    @Test
+    void ordersTimesAndDurationsByTheirValuesInATableThatIsAKeyword() throws IOException {
+        try (Nodes nodes = start("")) {
+            nodes.create(
+                    TIMES,
+                    Map.of(
+                            "1", times("2027-01-08T11:00+02:00", 9, 999),
+                            "2", times("2027-01-08T10:00Z", 10, 2027)));
+
+            Run run = nodes.run("sql", "select max(columns(* exclude (id, forever))) from \"Order\"", "--csv");
+
+            assertEquals(
+                    "2027-01-08 10:00:00,2027-01-08 10:00:00,00:10:00,00:10:00,10 days,10:00:00+00,2027,'-00:00:00.000009",
+                    run.lines().get(1).replace("\"", ""));
+            assertTrue(run.err().contains("Order.fine has only microseconds"), run::err);
+            assertTrue(run.err().contains("Order.forever is text"), run::err);
+            assertTrue(nodes.run("sql", "select * from Order").err().contains("double quotes: \"Order\""));
+            assertTrue(nodes.run("sql").lines().stream().anyMatch(line -> line.matches("\"Order\" +\"offset\" .*")));
         }
     }
 

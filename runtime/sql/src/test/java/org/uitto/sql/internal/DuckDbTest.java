@@ -1,5 +1,7 @@
 package org.uitto.sql.internal;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import org.uitto.tools.sql.ResultPrinter;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -59,6 +61,85 @@ class DuckDbTest {
     void refusesToRoundNestedDecimalsUnlessTheQueryCastsThem() {
         assertRefused("DECIMAL(38, 3)", "select coalesce([{a: sum(0.125)}], [{a: sum(1.5)}])", LIMITS);
         assertEquals(List.of("0.1"), column("select sum(0.125)::Numeric( 38, 1 )", LIMITS));
+    }
+
+    @Test
+    void aCastOrACommentElsewhereAllowsNoRounding() {
+        for (String first : List.of("sum(10.25)::decimal(38, 2)", "sum(10.25) /* decimal(38, 2) */")) {
+            assertRefused("DECIMAL(38, 6)", "select " + first + " union all select sum(0.004999)", LIMITS);
+        }
+        assertRefused("DECIMAL(38, 3)", "select coalesce(sum(0.125), sum(1.5))::decimal(38, 1)", LIMITS);
+        assertEquals(
+                List.of("0.1"),
+                column("with t(x) as (select 0.125) select x::decimal(38, 1) from t group by x::decimal(38, 1)", LIMITS));
+    }
+
+    @Test
+    void checksTheDecimalsOfAQueryThatReadsFiles(@TempDir Path folder) throws IOException {
+        String csv = DuckDb.literal(
+                Files.writeString(folder.resolve("rates.csv"), "a\n1\n").toString());
+        String json = DuckDb.literal(
+                Files.writeString(folder.resolve("rates.json"), "{\"a\":1}").toString());
+        try (SqlDatabase open = SqlDatabase.open(new SqlDatabase.Limits(0, "--memory", false))) {
+            open.writeParquet("select 1 as a", folder.resolve("rates.parquet"));
+            for (String source : List.of(
+                    csv,
+                    json,
+                    DuckDb.literal(folder.resolve("rates.parquet").toString()),
+                    "read_csv(" + csv + ", header = true) rates",
+                    "(with t as (from " + csv + " r(b)) select b as a from t, unnest([t.b])) rates")) {
+                String query = "select sum(10.25)%s from " + source.replace("%", "%%")
+                        + " where rates.a = 1 union all select sum(0.004999) order by 1";
+                List<String> cells = new ArrayList<>();
+
+                SqlFailure failure = assertThrows(SqlFailure.class, () -> open.fieldsOf(query.formatted("")));
+                open.query(query.formatted("::decimal(38, 6)"), false, Optional.empty(), row -> cells.add(String.valueOf(row.getFirst())));
+
+                assertTrue(String.valueOf(failure.getMessage()).contains("DECIMAL(38, 6)"), failure::toString);
+                assertEquals(List.of("0.004999", "10.250000"), cells);
+            }
+        }
+    }
+
+    private String json(String query) {
+        List<String> lines = new ArrayList<>();
+        ResultPrinter printer = new ResultPrinter(ResultPrinter.Format.JSON, database.fieldsOf(query), lines::add);
+        database.query(query, true, Optional.empty(), printer::add);
+        return String.join("\n", lines);
+    }
+
+    @Test
+    void writesNumbersAsJsonWithTheirOwnDigits() {
+        assertEquals(
+                "{'a':0.333,'b':-0.30,'c':0.1,'d':[{'a FLOAT,':0.1}],'e':['NaN','-Infinity'],'f':'NaN','g':null}"
+                        .replace('\'', '"'),
+                json("""
+                        select 0.333::decimal(3, 3) a, -0.3::decimal(2, 2) b, 0.1::float c, [{'a FLOAT,': 0.1::float}] d,
+                        ['nan'::float, '-inf'] e, 'NaN' f, null g"""));
+    }
+
+    @Test
+    void writesValidJsonForEachTypeOfDuckDb() throws IOException {
+        try (SqlDatabase open = SqlDatabase.open(new SqlDatabase.Limits(0, "--memory", false))) {
+            String query = "select *, [0.1::decimal(38, 38)] as fractions from test_all_types()";
+            List<SqlDatabase.Field> fields = open.fieldsOf(query);
+            List<String> lines = new ArrayList<>();
+
+            open.query(query, true, Optional.empty(), new ResultPrinter(ResultPrinter.Format.JSON, fields, lines::add)::add);
+
+            assertEquals(3, lines.size());
+            for (String line : lines) {
+                assertEquals(fields.size(), new ObjectMapper().readTree(line).size());
+            }
+        }
+    }
+
+    @Test
+    void anErrorQuotesOnlyWhatTheOperatorHasWritten() {
+        assertRefused("LINE 1: select nam", "select nam", LIMITS);
+        SqlFailure failure = assertThrows(
+                SqlFailure.class, () -> column("select 1, 2, 3, 4, y::int from (values ('a')) t(y)", LIMITS));
+        assertTrue(String.valueOf(failure.getMessage()).endsWith("from source column y"), failure::toString);
     }
 
     @Test

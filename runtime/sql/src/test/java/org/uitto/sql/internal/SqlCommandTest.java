@@ -1,5 +1,6 @@
 package org.uitto.sql.internal;
 
+import java.nio.file.attribute.PosixFilePermissions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -141,6 +142,9 @@ class SqlCommandTest {
                 assertEquals(
                         List.of("27021597764222979", "240.28", "00:00:00.000001"),
                         List.of(row.getString(1), row.getString(2), row.getString(3)));
+            }
+            for (Path file : List.of(parquet, database, csv)) {
+                assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
             }
             assertFails(2, "exists", nodes.run("sql", large, "--output", parquet.toString()));
             assertFails(

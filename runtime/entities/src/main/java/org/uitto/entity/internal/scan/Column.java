@@ -24,8 +24,11 @@ public record Column(String name, List<String> types, int integerDigits, int sca
     public static final String LIST = "LIST";
     public static final String MAP = "MAP";
 
-    /** An alias of {@code TIMESTAMP}, for a column that loses its nanoseconds. It is the only inexact type. */
+    /** An alias of {@code TIMESTAMP}, for a column that loses its nanoseconds. */
     public static final String INEXACT_TIMESTAMP = "DATETIME";
+
+    /** Another spelling of {@code INTERVAL}, for a column that loses its nanoseconds. All other types are exact. */
+    public static final String INEXACT_INTERVAL = "interval";
 
     /** The precision of the largest decimal type. */
     public static final int MAX_DIGITS = 38;

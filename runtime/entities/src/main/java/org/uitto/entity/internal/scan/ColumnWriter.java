@@ -1,5 +1,14 @@
 package org.uitto.entity.internal.scan;
 
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import scala.concurrent.duration.FiniteDuration;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
@@ -205,12 +214,18 @@ abstract class ColumnWriter {
             return new Literal(type, type == Float.class ? List.of("FLOAT", "DOUBLE") : List.of("DOUBLE"));
         } else if (DECIMALS.contains(type)) {
             return new Decimal(type);
-        } else if (type == Instant.class || type == LocalDateTime.class || type == Date.class) {
+        } else if (type == Instant.class || type == LocalDateTime.class || type == Date.class || type == OffsetDateTime.class || type == ZonedDateTime.class) {
             return new Time(type, TIMESTAMP_NS, TIMESTAMP, Column.INEXACT_TIMESTAMP);
         } else if (type == LocalDate.class) {
             return new Time(type, "DATE");
         } else if (type == LocalTime.class) {
             return new Time(type, "TIME", "TIME_NS");
+        } else if (type == OffsetTime.class) {
+            return new Time(type, "TIMETZ");
+        } else if (type == Year.class) {
+            return new Literal(type, List.of("INTEGER"));
+        } else if (type == Duration.class || type == Period.class || type == FiniteDuration.class) {
+            return new Interval(type);
         } else if (type == UUID.class) {
             return new Text(type, List.of("UUID"), Object::toString);
         } else if (type == byte[].class || type == ByteString.class) {
@@ -323,6 +338,8 @@ abstract class ColumnWriter {
 
     /** Writes dates and times, instants in UTC. A value excludes the types that lack its range or its precision. */
     private static final class Time extends ColumnWriter {
+        private static final int MAX_OFFSET_SECONDS = 16 * 3_600;
+
         Time(Class<?> declared, String... types) {
             super(declared, List.of(types));
         }
@@ -330,12 +347,13 @@ abstract class ColumnWriter {
         @Override
         @SuppressWarnings("JavaUtilDate")
         void writePresent(Object value, StringBuilder json) {
-            Object time = value;
-            if (value instanceof Date date) {
-                time = date instanceof java.sql.Timestamp exact
-                        ? exact.toInstant()
-                        : Instant.ofEpochMilli(date.getTime());
-            }
+            Object time = switch (value) {
+                case java.sql.Timestamp exact -> exact.toInstant();
+                case Date date -> Instant.ofEpochMilli(date.getTime());
+                case OffsetDateTime offset -> offset.toInstant();
+                case ZonedDateTime zoned -> zoned.toInstant();
+                default -> value;
+            };
             if (time instanceof Instant instant && Math.abs(instant.getEpochSecond()) < 1L << 40) {
                 time = LocalDateTime.ofEpochSecond(instant.getEpochSecond(), instant.getNano(), ZoneOffset.UTC);
             }
@@ -351,6 +369,12 @@ abstract class ColumnWriter {
                 onYear(date.getYear());
             } else if (time instanceof LocalTime local) {
                 onNanos(local.get(ChronoField.NANO_OF_SECOND));
+            } else if (time instanceof OffsetTime offset) {
+                onNanos(offset.get(ChronoField.NANO_OF_SECOND));
+                if (Math.abs(offset.getOffset().getTotalSeconds()) >= MAX_OFFSET_SECONDS) {
+                    types.clear();
+                }
+                time = DateTimeFormatter.ISO_OFFSET_TIME.format(offset).replace("Z", "+00:00");
             } else {
                 types.clear();
             }
@@ -367,8 +391,47 @@ abstract class ColumnWriter {
 
         private void onNanos(int nanos) {
             if (nanos % 1_000 != 0) {
-                types.removeAll(List.of(TIMESTAMP, "TIME"));
+                types.removeAll(List.of(TIMESTAMP, "TIME", "TIMETZ"));
             }
+        }
+    }
+
+    /** Writes a duration as hours, minutes and seconds, and a period as months and days. */
+    private static final class Interval extends ColumnWriter {
+        /** DuckDB reads at most nine digits of hours. */
+        private static final long MAX_SECONDS = 999_999_999L * 3_600;
+
+        Interval(Class<?> declared) {
+            super(declared, List.of("INTERVAL", Column.INEXACT_INTERVAL));
+        }
+
+        @Override
+        void writePresent(Object value, StringBuilder json) {
+            String text = switch (value) {
+                case Period period -> textOf(period);
+                case FiniteDuration finite -> textOf(Duration.ofNanos(finite.toNanos()));
+                default -> textOf((Duration) value);
+            };
+            json.append('"').append(text).append('"');
+        }
+
+        private String textOf(Period period) {
+            if (Math.abs(period.toTotalMonths()) > Integer.MAX_VALUE) {
+                types.clear();
+            }
+            return period.toTotalMonths() + " months " + period.get(ChronoUnit.DAYS) + " days";
+        }
+
+        private String textOf(Duration duration) {
+            if (duration.toSeconds() > MAX_SECONDS || duration.toSeconds() < -MAX_SECONDS) {
+                types.clear();
+                return duration.toString();
+            } else if (duration.toNanosPart() % 1_000 != 0) {
+                types.remove("INTERVAL");
+            }
+            Duration length = duration.abs();
+            String withinHour = LocalTime.MIDNIGHT.plus(length).format(DateTimeFormatter.ISO_LOCAL_TIME).substring(2);
+            return (duration.isNegative() ? "-" : "") + length.toHours() + withinHour;
         }
     }
 

@@ -23,9 +23,10 @@ export function url(path, values) {
   return `${path}?${new URLSearchParams(pairs)}`;
 }
 
-export async function get(name, values = {}) {
+/** With `keepalive`, the request outlasts its page. */
+export async function get(name, values = {}, keepalive = false) {
   const headers = {Authorization: `Bearer ${encodeURIComponent(localStorage.getItem(SECRET))}`};
-  const response = await fetch(url(`/api/${name}`, values), {headers}).catch(() => {
+  const response = await fetch(url(`/api/${name}`, values), {headers, keepalive}).catch(() => {
     throw new Error('The console does not respond. Run "uitto console" again, and open its new link.');
   });
   const body = await response.json();

@@ -41,6 +41,13 @@ export function duration(millis) {
   return `${number(Math.round(seconds / size))} ${unit}`;
 }
 
+/** Shows how long ago something happened. `updateAges` advances it. */
+export const ago = millis => element('span', {'data-since': Date.now() - millis}, `${duration(millis)} ago`);
+
+export function updateAges() {
+  for (const each of document.querySelectorAll('[data-since]')) each.textContent = `${duration(Date.now() - each.dataset.since)} ago`;
+}
+
 export function heading(title, ...parents) {
   return element('div.heading', parents.length > 0 && element('nav', {'aria-label': 'Breadcrumb'}, parents.map(each => [each, muted(' / ')])),
     element('h1', stored(title)));
@@ -87,8 +94,8 @@ export function pager(name, next) {
 }
 
 /** Returns a placeholder that gets the rendered result of `request`, or its error. */
-export function later(request, render) {
-  const slot = element('div', {'aria-busy': 'true'}, empty('Loading…'));
+export function later(request, render, waiting = 'Loading…') {
+  const slot = element('div', {'aria-busy': 'true'}, empty(waiting));
   request.then(render).catch(failure => error(failure.message)).then(content => slot.replaceWith(element('div.stack', content)));
   return slot;
 }

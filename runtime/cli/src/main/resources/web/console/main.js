@@ -1,14 +1,15 @@
 // Shows the page of the current URL, and keeps the cluster's health and the age of the data up to date.
 import {get} from './api.js';
 import {loadSession} from './commands.js';
-import {duration, element, empty, error, heading, muted, stored} from './elements.js';
+import {duration, element, empty, error, heading, muted, stored, updateAges} from './elements.js';
 import {entityPage, idsPage, typesPage} from './entities.js';
 import {messagesPage} from './messages.js';
 import {overviewPage, verdictOf} from './overview.js';
+import {keepScrollPosition} from './scroll.js';
 import {sqlPage} from './sql.js';
 import {queryPage, viewsPage} from './views.js';
 
-const POLL_MILLIS = 2000;
+const POLL_MILLIS = 1000;
 const STALE_STATUS_MILLIS = 20_000;
 const STALE_DATA_MILLIS = 60_000;
 
@@ -71,6 +72,7 @@ function showFreshness() {
   if (page.isLive && cluster && isStale && !main.classList.contains('stale')) update(main.firstChild, element('div.stack', page.render(cluster, true)));
   main.classList.toggle('stale', isStale);
   showPlace();
+  updateAges();
   const millis = Date.now() - (page.isLive ? sampledAt : readAt);
   age.textContent = millis >= 0 && !page.showsOwnAge ? `${millis > STALE_DATA_MILLIS ? 'May be stale: read' : 'Read'} ${duration(millis)} ago` : '';
 }
@@ -103,8 +105,9 @@ try {
   ({contacts} = await loadSession());
   showPlace();
   refresh.hidden = Boolean(page.isLive);
-  if (page.isLive) show(empty('Querying the nodes…'));
+  if (page.isLive) show(element('div', {'aria-busy': 'true'}, empty('Querying the nodes…')));
   else read();
+  keepScrollPosition(main);
   poll();
   setInterval(showFreshness, 1000);
 } catch (caught) {

@@ -45,8 +45,8 @@ export function queryPage() {
         element('label.check', element('input', {type: 'checkbox', name: 'descending', checked: descending}), 'Descending'),
         element('button.button.primary', 'Query')),
       hasGap && error('Keys are searched from their first part. Fill in the earlier parts, or clear the later ones. Type "" for an empty string.'),
-      !hasGap && later(get('query', {type, view, prefix, from, to, descending, cursor: parameters.get('cursor')}), ({lines, previews, next}) => [
-        lines.length === 0 ? empty('No row matches.') : rows(lines.map(fieldsOf), previews),
+      !hasGap && later(get('query', {type, view, prefix, from, to, descending, cursor: parameters.get('cursor')}), ({lines, previews, hint, next}) => [
+        lines.length === 0 ? empty(hint) : rows(lines.map(fieldsOf), previews),
         pager('cursor', next)])),
     !hasGap && card('Commands', command('Print all these rows', ['query', type, view], descending ? [...options, '--descending'] : options)),
   ];

@@ -1,6 +1,7 @@
 package org.uitto.samples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.typesafe.config.ConfigFactory;
@@ -106,7 +107,10 @@ class ConsoleSqlTest {
             awaitText(browser, MARKUP);
             assertEquals(0, browser.number("document.querySelectorAll('main img').length"));
 
-            run(browser, "from range(5000)", "Only the first 1,000 rows");
+            advancesTheAgeAndRefreshesBesideAnEditedQuery(browser, customers);
+            stopsQueries(browser);
+            showsALargeResultWithinTheWindow(browser);
+            run(browser, "select * from Order", "Order is a keyword of SQL");
             run(browser, "select nam from Customer", "\"nam\" not found");
             run(browser, "from read_text('" + config + "')", "does not allow the table function read_text");
             run(browser, "set threads = 1", "Only SELECT");
@@ -116,6 +120,55 @@ class ConsoleSqlTest {
             console.join(TIMEOUT.toMillis());
             ActorSystems.stop(node);
         }
+    }
+
+    private static void advancesTheAgeAndRefreshesBesideAnEditedQuery(
+            Browser browser, BlockingRecords<Customer> customers) {
+        String age = browser.text("document.querySelector('.moment').innerText");
+        browser.await("document.querySelector('.moment').innerText != `" + age + "`");
+
+        run(browser, "select nonsense(", "The query is invalid");
+        customers.put("c0", new Customer("Dora"));
+        browser.text("document.querySelector('textarea').value = 'select 7 * '");
+        browser.text("document.querySelector('#refresh').click()");
+        awaitText(browser, "The query is invalid");
+        assertEquals("select 7 * ", browser.text("document.querySelector('textarea').value"));
+        run(browser, "select name from Customer where id = 'c0'", "Dora");
+    }
+
+    /** Without being stopped, each of these queries would end with the message about its time limit. */
+    private static void stopsQueries(Browser browser) {
+        String endless = "select sum(hash(range)) from range(1000000000000)";
+        run(browser, endless, "Running");
+        Waiting.waitAtMost(TIMEOUT)
+                .until(() -> browser.text(
+                                "(document.querySelector('.stop')?.click(), document.querySelector('main').innerText)")
+                        .contains("The query was stopped"));
+
+        String failures = browser.text("""
+                import('/console/api.js').then(({get}) => Promise.race([1, 2].map(() => get('sql', {query: '%s'}))))
+                    .then(answer => answer.failure)""".formatted(endless));
+        assertEquals("The query was stopped, by its button or by a later query.", failures);
+        run(browser, "select 6 * 7", "42");
+    }
+
+    private static void showsALargeResultWithinTheWindow(Browser browser) {
+        run(
+                browser,
+                "select range, repeat('a', 40), repeat('b', 40), repeat('c', 40) from range(5000)",
+                "Only the first 1,000 rows");
+        String rows = "document.querySelector('.result .scroll')";
+        assertTrue(browser.number(rows + ".getBoundingClientRect().bottom - innerHeight | 0") <= 0);
+        assertTrue(browser.number("document.querySelector('.count').getBoundingClientRect().bottom - innerHeight | 0")
+                <= 0);
+
+        browser.text(rows + ".scrollTo(0, 3000)");
+        browser.await("history.state?.positions[1][1] == 3000");
+        browser.text("(window.isOld = true, location.reload())");
+        browser.await("!window.isOld && " + rows + "?.scrollTop == 3000");
+        run(browser, "select 6 * 8", "48");
+        browser.text("history.back()");
+        browser.await(rows + "?.scrollTop == 3000");
     }
 
     private static BlockingRecords<Customer> fill(ActorSystem<?> node) {

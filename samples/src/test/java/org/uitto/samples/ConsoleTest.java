@@ -198,9 +198,17 @@ class ConsoleTest {
     }
 
     private void headsALostMajorityAsAnOutage() throws IOException {
-        ActorSystems.stop(nodeB);
         startConsole("operator");
-        awaitText("Outage: no majority in 6 of 6 groups", "Groups without a leader");
+        awaitText("2 of 3");
+        browser.text("""
+                (window.headings = [], new MutationObserver(() => headings.push(document.querySelector('h1').innerText))
+                    .observe(document.querySelector('main'), {childList: true, subtree: true, characterData: true}))""");
+        ActorSystems.stop(nodeB);
+        awaitText("Outage: no majority in 4 of 4 groups", "Groups without a leader");
+        assertEquals(
+                "true",
+                browser.text(
+                        "headings.slice(headings.findIndex(isOutage = each => each.startsWith('Outage'))).every(isOutage)"));
         picture("outage");
         assertEquals(List.of("Outage"), texts("#health"));
         assertTrue(texts("[data-kind=no-leader] code").getFirst().endsWith("groups --nodes --config operator.conf"));
@@ -221,7 +229,8 @@ class ConsoleTest {
     private void explainsInvalidInput() {
         open("/entity?type=Cart&id=none", "does not exist");
         open("/query?type=Cart&view=items-by-customer&prefix=&prefix=100", "Fill in the earlier parts");
-        open("/ids?type=Carts", "Did you mean");
+        open("/ids?type=Carts", "There is no entity type Carts. Did you mean Cart?");
+        open("/query?type=Cart&view=items-by-customer&prefix=ANNA", "No row matches. The view's first key is");
         open("/query?type=Cart&view=items-by-customer&prefix=anna&from=cheap", "is a number");
     }
 

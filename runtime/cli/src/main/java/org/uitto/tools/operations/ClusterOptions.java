@@ -95,7 +95,7 @@ final class ClusterOptions {
             return Optional.of("No responding node runs entity type " + key.name() + ", whose data in "
                     + view.groupOf(first) + " is kept. See \"status\".");
         }
-        return view.notFoundMessage(first)
+        return view.notFoundMessage(key)
                 .or(() -> view.groups().stream()
                         .filter(group -> SliceOwners.firstGroupOf(group).equals(first))
                         .flatMap(group -> view.leader(group).stream())

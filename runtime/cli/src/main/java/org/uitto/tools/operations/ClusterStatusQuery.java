@@ -54,9 +54,11 @@ final class ClusterStatusQuery {
     }
 
     static ClusterStatusQuery of(Raft raft, CensusScope scope) {
-        ClusterStatusQuery query = new ClusterStatusQuery(
-                raft.operations().contacts(),
-                (contact, timeout) -> raft.operations().census().node(contact, scope, timeout));
+        return of(raft, (contact, timeout) -> raft.operations().census().node(contact, scope, timeout));
+    }
+
+    static ClusterStatusQuery of(Raft raft, BiFunction<String, Duration, CompletionStage<NodeCensus>> nodes) {
+        ClusterStatusQuery query = new ClusterStatusQuery(raft.operations().contacts(), nodes);
         query.waitingTypes = raft.operations().types()::waitingAt;
         return query;
     }

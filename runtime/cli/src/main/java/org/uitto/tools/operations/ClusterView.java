@@ -13,11 +13,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.uitto.NodeStatus;
 import org.uitto.Raft;
 import org.uitto.backup.internal.SliceOwners;
+import org.uitto.entity.EntityTypeKey;
 import org.uitto.internal.census.GroupCopy;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
@@ -306,6 +308,25 @@ record ClusterView(
 
     /** Explains to the operator why {@code group} was not found; empty if any node has a replica of it. */
     Optional<String> notFoundMessage(GroupId group) {
+        return notFoundMessage(group, group.value(), () -> {
+            List<String> known = Stream.concat(groups().stream(), groupsAndParts().stream())
+                    .map(GroupId::value)
+                    .distinct()
+                    .toList();
+            return "No replica of " + group + " responds." + alternatives(group.value(), "groups", known);
+        });
+    }
+
+    /** Explains to the operator why an entity type was not found; empty if any node has it. */
+    Optional<String> notFoundMessage(EntityTypeKey<?> type) {
+        return notFoundMessage(
+                new GroupId(type.group()),
+                type.name(),
+                () -> "There is no entity type " + type.name() + "."
+                        + alternatives(type.name(), "entity types", TypeScans.typesIn(this)));
+    }
+
+    private Optional<String> notFoundMessage(GroupId group, String subject, Supplier<String> ifUnknown) {
         if (groups().contains(groupOf(group))) {
             return Optional.empty();
         } else if (waitingTypes.containsKey(group)) {
@@ -314,17 +335,16 @@ record ClusterView(
             return awaitingMessage(group);
         } else if (replies.isEmpty()) {
             return Optional.of(
-                    "No replica of " + group + " responds, and neither does any node: " + unresponsive
+                    "No replica of " + subject + " responds, and neither does any node: " + unresponsive
                             + ". Are they up, and are these their addresses? Is uitto.system-name the name of their actor system?");
         }
-        List<String> known = Stream.concat(groups().stream(), groupsAndParts().stream())
-                .map(GroupId::value)
-                .distinct()
-                .toList();
         String missed = unresponsive.isEmpty() ? "" : " " + unresponsive + " do not respond, and may have it.";
-        String suggestion = NameSuggester.didYouMean(group.value(), known);
-        String others = !suggestion.isEmpty() || known.size() > MAX_NAMED ? "" : " The groups are " + known + ".";
-        return Optional.of("No replica of " + group + " responds." + suggestion + others + missed);
+        return Optional.of(ifUnknown.get() + missed);
+    }
+
+    private static String alternatives(String name, String kind, List<String> known) {
+        String suggestion = NameSuggester.didYouMean(name, known);
+        return !suggestion.isEmpty() || known.size() > MAX_NAMED ? suggestion : " The " + kind + " are " + known + ".";
     }
 
     /** Returns the cluster's problems, as text for the operator; empty if it is healthy. */

@@ -82,7 +82,9 @@ public final class ConsoleCommand implements Callable<Integer> {
                 Map.entry("/api/events", entities::events),
                 Map.entry("/api/query", entities::rows),
                 Map.entry("/api/tables", _ -> sql.tables()),
-                Map.entry("/api/sql", sql::query));
+                Map.entry("/api/sql", sql::query),
+                Map.entry("/api/sql-stop", sql::stop),
+                Map.entry("/api/sql-refresh", _ -> sql.refresh()));
         try (sql;
                 ConsoleServer server = new ConsoleServer(port, endpoints)) {
             spec.commandLine().getOut().println(server.link());

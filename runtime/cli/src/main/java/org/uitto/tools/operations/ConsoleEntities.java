@@ -198,6 +198,9 @@ final class ConsoleEntities {
                         "previews",
                         previews(
                                 key, page.rows().stream().map(ViewRow::entityId).toList()))
+                .put(
+                        "hint",
+                        page.rows().isEmpty() ? KeyOptions.explainNoMatch(all).orElse("The view has no rows.") : null)
                 .put("next", page.next().orElse(null));
     }
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
@@ -22,16 +23,60 @@ import org.uitto.tools.sql.SqlDatabase.Field;
 import org.uitto.tools.sql.SqlFailure;
 
 /**
- * Answers the console's SQL, one query at a time. It keeps the last copy for some minutes, so that an operator can
+ * Answers the console's SQL, one query at a time: a new one stops the one that runs. It keeps the last copy for some minutes, so that an operator can
  * refine a query. Thread-safe; blocks.
  */
 final class ConsoleSql implements AutoCloseable {
+    private static final String STOPPED = "The query was stopped, by its button or by a later query.";
     private static final int MAX_ROWS = 1_000;
     private static final int MAX_CELL_CHARS = 1_000;
     private static final Duration MAX_QUERY_TIME = Duration.ofSeconds(30);
     private static final Duration MAX_COPY_TIME = Duration.ofMinutes(2);
     private static final Duration COPY_LIFE = Duration.ofMinutes(5);
 
+    /** One query, from its request to its response. */
+    private static final class Run {
+        private final String id;
+        private @Nullable SqlCopy copy;
+        private boolean isStopped;
+        private boolean hasEnded;
+
+        Run(String id) {
+            this.id = id;
+        }
+
+        synchronized void use(SqlCopy next) {
+            copy = next;
+        }
+
+        synchronized boolean isStopped() {
+            return isStopped;
+        }
+
+        synchronized void end() {
+            hasEnded = true;
+            copy = null;
+            notifyAll();
+        }
+
+        /** Returns when the run has ended. It interrupts repeatedly, because the run may be between two of its steps. */
+        synchronized void stop() {
+            isStopped = true;
+            while (!hasEnded) {
+                if (copy != null) {
+                    copy.interrupt();
+                }
+                try {
+                    wait(50);
+                } catch (InterruptedException _) {
+                    Thread.currentThread().interrupt(); // The console is closing.
+                    return;
+                }
+            }
+        }
+    }
+
+    private final AtomicReference<@Nullable Run> latest = new AtomicReference<>();
     private final ActorSystem<?> system;
     private final ConsoleMonitor monitor;
     private final SqlDatabase.Limits limits;
@@ -45,17 +90,21 @@ final class ConsoleSql implements AutoCloseable {
         this.limits = new SqlDatabase.Limits(memoryBytes, "--sql-memory", true);
     }
 
+    /** Returns the tables and their columns, with their names as a query must write them. */
     ObjectNode tables() {
         try (SqlDatabase database = SqlDatabase.open(limits)) {
-            return jsonObject()
-                    .putPOJO(
-                            "tables",
-                            new SqlCopy(database, system, monitor.view())
-                                    .describeAll().entrySet().stream()
-                                            .map(table -> jsonObject()
-                                                    .put("name", table.getKey())
-                                                    .putPOJO("columns", toJson(table.getValue())))
-                                            .toList());
+            List<ObjectNode> tables = new ArrayList<>();
+            new SqlCopy(database, system, monitor.view())
+                    .describeAll()
+                    .forEach((type, fields) -> tables.add(jsonObject()
+                            .put("type", type)
+                            .put("name", database.nameInQueries(type))
+                            .putPOJO(
+                                    "columns",
+                                    toJson(fields.stream()
+                                            .map(field -> new Field(database.nameInQueries(field.name()), field.type()))
+                                            .toList()))));
+            return jsonObject().putPOJO("tables", tables);
         }
     }
 
@@ -68,31 +117,53 @@ final class ConsoleSql implements AutoCloseable {
                 .toList();
     }
 
-    synchronized ObjectNode query(QueryString request) {
+    ObjectNode query(QueryString request) {
         String query = request.required("query");
+        Run run = new Run(request.optional("run").orElse(""));
         try {
-            SqlCopy used = copyFor(
-                    query,
-                    request.optional("skip").isPresent(),
-                    request.optional("fresh").isPresent());
-            List<Field> fields = used.fieldsOf(query);
-            List<List<@Nullable String>> rows = new ArrayList<>();
-            used.database.query(
-                    query,
-                    false,
-                    Optional.of(new SqlDatabase.ResultLimits(MAX_QUERY_TIME, MAX_ROWS + 1, MAX_CELL_CHARS)),
-                    rows::add);
-            return jsonObject()
-                    .putPOJO("columns", toJson(fields))
-                    .putPOJO("rows", rows.subList(0, Math.min(MAX_ROWS, rows.size())))
-                    .put("is_cut", rows.size() > MAX_ROWS)
-                    .putPOJO("notices", used.notices)
-                    .putPOJO(
-                            "moments",
-                            used.moments.stream().map(ConsoleSql::toJson).toList());
+            Optional.ofNullable(latest.getAndSet(run)).ifPresent(Run::stop);
+            return answer(run, query, request.optional("skip").isPresent());
         } catch (SqlFailure e) {
-            return jsonObject().put("failure", e.getMessage());
+            return jsonObject().put("failure", run.isStopped() ? STOPPED : e.getMessage());
+        } finally {
+            run.end();
         }
+    }
+
+    /** Stops the query of one page. A later query of another page continues. */
+    ObjectNode stop(QueryString request) {
+        Run run = latest.get();
+        if (run != null && run.id.equals(request.required("run"))) {
+            run.stop();
+        }
+        return jsonObject();
+    }
+
+    /** Stops any query, and drops the copy. */
+    ObjectNode refresh() {
+        close();
+        return jsonObject();
+    }
+
+    private synchronized ObjectNode answer(Run run, String query, boolean skipsFailed) {
+        if (run.isStopped()) {
+            throw new SqlFailure(STOPPED);
+        }
+        SqlCopy used = copyFor(run, query, skipsFailed);
+        List<Field> fields = used.fieldsOf(query);
+        List<List<@Nullable String>> rows = new ArrayList<>();
+        used.database.query(
+                query,
+                false,
+                Optional.of(new SqlDatabase.ResultLimits(MAX_QUERY_TIME, MAX_ROWS + 1, MAX_CELL_CHARS)),
+                rows::add);
+        return jsonObject()
+                .putPOJO("columns", toJson(fields))
+                .putPOJO("rows", rows.subList(0, Math.min(MAX_ROWS, rows.size())))
+                .put("is_cut", rows.size() > MAX_ROWS)
+                .putPOJO("notices", used.notices)
+                .putPOJO(
+                        "moments", used.moments.stream().map(ConsoleSql::toJson).toList());
     }
 
     private static ObjectNode toJson(EntityScan.Moment moment) {
@@ -108,20 +179,21 @@ final class ConsoleSql implements AutoCloseable {
     }
 
     /** A query of other types gets a new copy, so that all its tables are from one moment. */
-    private SqlCopy copyFor(String query, boolean skipsFailed, boolean isFresh) {
+    private SqlCopy copyFor(Run run, String query, boolean skipsFailed) {
         ClusterView view = monitor.view();
         List<String> types;
         try (SqlDatabase parser = SqlDatabase.open(limits)) {
             types = SqlCopy.typesNamed(parser.tablesIn(query), view);
         }
         if (copy != null
-                && !isFresh
                 && skipsFailed == copySkipsFailed
                 && Set.copyOf(copy.types).equals(Set.copyOf(types))) {
+            run.use(copy);
             return copy;
         }
-        close();
+        dropCopy();
         SqlCopy next = new SqlCopy(SqlDatabase.open(limits), system, view);
+        run.use(next);
         Deadline deadline = Deadline.in(system, MAX_COPY_TIME);
         try {
             next.load(
@@ -149,13 +221,17 @@ final class ConsoleSql implements AutoCloseable {
 
     private synchronized void expire(SqlCopy old) {
         if (old.equals(copy)) {
-            close();
+            dropCopy();
         }
     }
 
-    /** Drops the copy. */
     @Override
-    public synchronized void close() {
+    public void close() {
+        Optional.ofNullable(latest.get()).ifPresent(Run::stop);
+        dropCopy();
+    }
+
+    private synchronized void dropCopy() {
         if (copy != null) {
             copy.database.close();
             copy = null;

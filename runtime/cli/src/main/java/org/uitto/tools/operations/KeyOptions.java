@@ -73,8 +73,8 @@ final class KeyOptions {
                 .toCompletableFuture()
                 .join();
         ViewQuery<StoredValue> query = select(all);
-        if (isSelective()) {
-            explainIfEmpty(query, all, notices);
+        if (isSelective() && firstKey(query).isEmpty()) {
+            explainNoMatch(all).ifPresent(notices);
         }
         return query;
     }
@@ -106,12 +106,9 @@ final class KeyOptions {
     }
 
     /** The usual causes are parts in the wrong order, and an enum constant in the wrong case. */
-    private static void explainIfEmpty(ViewQuery<?> query, ViewQuery<?> all, Consumer<String> notices) {
-        if (firstKey(query).isEmpty()) {
-            firstKey(all)
-                    .ifPresent(key -> notices.accept(
-                            "No row matches. The view's first key is " + LineEscaper.ofData(key.toString()) + "."));
-        }
+    static Optional<String> explainNoMatch(ViewQuery<?> all) {
+        return firstKey(all)
+                .map(key -> "No row matches. The view's first key is " + LineEscaper.ofData(key.toString()) + ".");
     }
 
     private static Optional<Key> firstKey(ViewQuery<?> query) {

@@ -1,8 +1,5 @@
 package org.uitto.tools.operations;
 
-import java.util.function.UnaryOperator;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermissions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.typesafe.config.ConfigException;
@@ -13,6 +10,8 @@ import java.io.Writer;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -21,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -210,8 +210,8 @@ public final class SqlCommand extends ClusterCommand {
                         .map(name -> new Field(name, "VARCHAR"))
                         .toList(),
                 this::printLine);
-        tables.forEach((table, fields) ->
-                fields.forEach(field -> printer.add(Stream.of(shown.apply(table), shown.apply(field.name()), field.type())
+        tables.forEach((table, fields) -> fields.forEach(
+                field -> printer.add(Stream.of(shown.apply(table), shown.apply(field.name()), field.type())
                         .map(cell -> format.isJson() ? JsonWriter.toJson(cell) : cell)
                         .toList())));
         printer.finish();

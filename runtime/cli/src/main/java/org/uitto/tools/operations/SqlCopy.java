@@ -1,8 +1,5 @@
 package org.uitto.tools.operations;
 
-import java.util.concurrent.CancellationException;
-import org.apache.pekko.stream.KillSwitches;
-import org.apache.pekko.stream.SharedKillSwitch;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -14,10 +11,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.scan.Column;
@@ -113,10 +113,11 @@ final class SqlCopy {
                     + ". Read them with \"uitto export\".");
         }
         try {
-            BlockingStreams.forEach(TypeScans.of(system, view, wanted).all(format).via(stop.flow()), system, page -> {
-                add(page, skipAdvice);
-                progress.show(page.progress(), rowCount);
-            });
+            BlockingStreams.forEach(
+                    TypeScans.of(system, view, wanted).all(format).via(stop.flow()), system, page -> {
+                        add(page, skipAdvice);
+                        progress.show(page.progress(), rowCount);
+                    });
         } catch (CompletionException e) {
             throw new SqlFailure(
                     "Cannot read " + String.join(", ", wanted) + ": "
@@ -216,7 +217,9 @@ final class SqlCopy {
             }
             throw new SqlFailure(
                     message.lines().findFirst().orElseThrow() + " The responding nodes have the entity types "
-                            + TypeScans.typesIn(view).stream().map(database::nameInQueries).toList() + ".",
+                            + TypeScans.typesIn(view).stream()
+                                    .map(database::nameInQueries)
+                                    .toList() + ".",
                     e);
         }
     }

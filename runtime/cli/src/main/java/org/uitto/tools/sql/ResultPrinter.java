@@ -20,7 +20,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.uitto.entity.internal.json.JsonWriter;
 import org.uitto.tools.sql.SqlDatabase.Field;
 import org.uitto.tools.terminal.LineEscaper;
 

@@ -3,7 +3,6 @@ package org.uitto.sql.internal;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.util.Locale;
 import java.nio.file.Path;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -12,6 +11,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
@@ -177,7 +177,7 @@ final class DuckDb implements SqlDatabase {
 
     @Override
     public List<Field> fieldsOf(String query) {
-        var unused = tablesIn(query); // Preparing several statements would run all but the last.
+        var _ = tablesIn(query); // Preparing several statements would run all but the last.
         List<Field> fields = new ArrayList<>();
         try (PreparedStatement statement = connection.prepareStatement(query)) {
             ResultSetMetaData result = statement.getMetaData();

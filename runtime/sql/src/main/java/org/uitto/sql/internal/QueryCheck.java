@@ -1,17 +1,13 @@
 package org.uitto.sql.internal;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.uitto.tools.sql.SqlDatabase;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.util.List;
-import java.util.Locale;
-import java.util.Set;
-import java.util.TreeSet;
-import org.uitto.entity.internal.scan.Column;
 import org.uitto.tools.sql.SqlFailure;
 
 /** Checks the syntax tree that DuckDB has for a query, and finds its tables. */

@@ -1,12 +1,5 @@
 package org.uitto.sql.internal;
 
-import java.time.OffsetTime;
-import java.time.Period;
-import java.time.Year;
-import java.time.ZonedDateTime;
-import java.time.temporal.ChronoUnit;
-import scala.concurrent.duration.FiniteDuration;
-import java.util.concurrent.TimeUnit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,7 +17,12 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
 import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -39,6 +37,7 @@ import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -66,6 +65,7 @@ import org.uitto.sql.internal.Nodes.Run;
 import scala.Option;
 import scala.collection.immutable.Range;
 import scala.collection.immutable.Seq;
+import scala.concurrent.duration.FiniteDuration;
 import scala.math.BigInt;
 
 /** SQL returns what {@link Records} returns, for each type of field. */
@@ -405,55 +405,58 @@ class ColumnTypesTest {
     private static void assertSameValue(@Nullable Object value, JsonNode cell)
             throws IOException, ReflectiveOperationException {
         String text = cell.asText();
-        if (value instanceof Optional<?> optional) {
-            assertSameValue(optional.orElse(null), cell);
-        } else if (value == null) {
-            assertTrue(cell.isNull(), cell::toString);
-        } else if (value instanceof Float single) {
-            assertEquals(single, Float.parseFloat(text));
-            assertTrue(!Float.isFinite(single) || cell.decimalValue().stripTrailingZeros().precision() <= 9, text);
-        } else if (value instanceof OffsetDateTime zoned) {
-            assertSameValue(zoned.toInstant(), cell);
-        } else if (value instanceof Duration) {
-            assertEquals(value, Duration.parse(text.replaceFirst("(\\d+):(\\d+):(.*)", "PT$1H$2M$3S")));
-        } else if (value instanceof Double) {
-            assertEquals(((Number) value).doubleValue(), Double.parseDouble(text));
-        } else if (value instanceof Number) {
-            assertEquals(0, new BigDecimal(value.toString()).compareTo(new BigDecimal(text)), value + " " + cell);
-        } else if (value instanceof Instant || value instanceof LocalDateTime) {
-            LocalDateTime time = LocalDateTime.parse(text.replace(' ', 'T'));
-            assertEquals(value, value instanceof Instant ? time.toInstant(ZoneOffset.UTC) : time);
-        } else if (value instanceof LocalTime) {
-            assertEquals(value, LocalTime.parse(text));
-        } else if (value instanceof byte[] bytes) {
-            String latin = Pattern.compile("\\\\x(..)")
-                    .matcher(text)
-                    .replaceAll(escape ->
-                            Matcher.quoteReplacement(Character.toString(Integer.parseInt(escape.group(1), 16))));
-            assertEquals(new String(bytes, StandardCharsets.ISO_8859_1), latin);
-        } else if (value instanceof long[] array) {
-            assertSameValue(Arrays.stream(array).boxed().toList(), cell);
-        } else if (value instanceof Collection<?> elements) {
-            assertEquals(elements.size(), cell.size());
-            Iterator<JsonNode> cells = cell.elements();
-            for (Object element : elements) {
-                assertSameValue(element, cells.next());
+        switch (value) {
+            case Optional<?> optional -> assertSameValue(optional.orElse(null), cell);
+            case null -> assertTrue(cell.isNull(), cell::toString);
+            case Float single -> {
+                assertEquals(single, Float.parseFloat(text));
+                assertTrue(
+                        !Float.isFinite(single)
+                                || cell.decimalValue().stripTrailingZeros().precision() <= 9,
+                        text);
             }
-        } else if (value instanceof Map<?, ?> map) {
-            assertEquals(map.size(), cell.size());
-            for (Map.Entry<?, ?> entry : map.entrySet()) {
-                assertSameValue(entry.getValue(), cell.get(entry.getKey().toString()));
+            case OffsetDateTime zoned -> assertSameValue(zoned.toInstant(), cell);
+            case Duration _ ->
+                assertEquals(value, Duration.parse(text.replaceFirst("(\\d+):(\\d+):(.*)", "PT$1H$2M$3S")));
+            case Double _ -> assertEquals(((Number) value).doubleValue(), Double.parseDouble(text));
+            case Number _ ->
+                assertEquals(0, new BigDecimal(value.toString()).compareTo(new BigDecimal(text)), value + " " + cell);
+            case Instant _, LocalDateTime _ -> {
+                LocalDateTime time = LocalDateTime.parse(text.replace(' ', 'T'));
+                assertEquals(value, value instanceof Instant ? time.toInstant(ZoneOffset.UTC) : time);
             }
-        } else if (value instanceof Record) {
-            JsonNode object = cell.isTextual() ? JSON.readTree(text) : cell;
-            assertEquals(
-                    value instanceof Payment ? value.getClass().getName() : "",
-                    object.path("@class").asText());
-            for (RecordComponent field : value.getClass().getRecordComponents()) {
-                assertSameValue(field.getAccessor().invoke(value), object.get(field.getName()));
+            case LocalTime _ -> assertEquals(value, LocalTime.parse(text));
+            case byte[] bytes -> {
+                String latin = Pattern.compile("\\\\x(..)")
+                        .matcher(text)
+                        .replaceAll(escape ->
+                                Matcher.quoteReplacement(Character.toString(Integer.parseInt(escape.group(1), 16))));
+                assertEquals(new String(bytes, StandardCharsets.ISO_8859_1), latin);
             }
-        } else {
-            assertEquals(value.toString(), text);
+            case long[] array -> assertSameValue(Arrays.stream(array).boxed().toList(), cell);
+            case Collection<?> elements -> {
+                assertEquals(elements.size(), cell.size());
+                Iterator<JsonNode> cells = cell.elements();
+                for (Object element : elements) {
+                    assertSameValue(element, cells.next());
+                }
+            }
+            case Map<?, ?> map -> {
+                assertEquals(map.size(), cell.size());
+                for (Map.Entry<?, ?> entry : map.entrySet()) {
+                    assertSameValue(entry.getValue(), cell.get(entry.getKey().toString()));
+                }
+            }
+            case Record _ -> {
+                JsonNode object = cell.isTextual() ? JSON.readTree(text) : cell;
+                assertEquals(
+                        value instanceof Payment ? value.getClass().getName() : "",
+                        object.path("@class").asText());
+                for (RecordComponent field : value.getClass().getRecordComponents()) {
+                    assertSameValue(field.getAccessor().invoke(value), object.get(field.getName()));
+                }
+            }
+            default -> assertEquals(value.toString(), text);
         }
     }
 

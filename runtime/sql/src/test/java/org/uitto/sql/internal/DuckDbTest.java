@@ -1,11 +1,10 @@
 package org.uitto.sql.internal;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import org.uitto.tools.sql.ResultPrinter;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.uitto.tools.sql.ResultPrinter;
 import org.uitto.tools.sql.SqlDatabase;
 import org.uitto.tools.sql.SqlDatabase.ResultLimits;
 import org.uitto.tools.sql.SqlFailure;
@@ -71,7 +71,9 @@ class DuckDbTest {
         assertRefused("DECIMAL(38, 3)", "select coalesce(sum(0.125), sum(1.5))::decimal(38, 1)", LIMITS);
         assertEquals(
                 List.of("0.1"),
-                column("with t(x) as (select 0.125) select x::decimal(38, 1) from t group by x::decimal(38, 1)", LIMITS));
+                column(
+                        "with t(x) as (select 0.125) select x::decimal(38, 1) from t group by x::decimal(38, 1)",
+                        LIMITS));
     }
 
     @Test
@@ -93,7 +95,11 @@ class DuckDbTest {
                 List<String> cells = new ArrayList<>();
 
                 SqlFailure failure = assertThrows(SqlFailure.class, () -> open.fieldsOf(query.formatted("")));
-                open.query(query.formatted("::decimal(38, 6)"), false, Optional.empty(), row -> cells.add(String.valueOf(row.getFirst())));
+                open.query(
+                        query.formatted("::decimal(38, 6)"),
+                        false,
+                        Optional.empty(),
+                        row -> cells.add(String.valueOf(row.getFirst())));
 
                 assertTrue(String.valueOf(failure.getMessage()).contains("DECIMAL(38, 6)"), failure::toString);
                 assertEquals(List.of("0.004999", "10.250000"), cells);
@@ -125,7 +131,11 @@ class DuckDbTest {
             List<SqlDatabase.Field> fields = open.fieldsOf(query);
             List<String> lines = new ArrayList<>();
 
-            open.query(query, true, Optional.empty(), new ResultPrinter(ResultPrinter.Format.JSON, fields, lines::add)::add);
+            open.query(
+                    query,
+                    true,
+                    Optional.empty(),
+                    new ResultPrinter(ResultPrinter.Format.JSON, fields, lines::add)::add);
 
             assertEquals(3, lines.size());
             for (String line : lines) {

@@ -1,14 +1,5 @@
 package org.uitto.entity.internal.scan;
 
-import java.time.Duration;
-import java.time.OffsetDateTime;
-import java.time.OffsetTime;
-import java.time.Period;
-import java.time.Year;
-import java.time.ZonedDateTime;
-import java.time.format.DateTimeFormatter;
-import java.time.temporal.ChronoUnit;
-import scala.concurrent.duration.FiniteDuration;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
@@ -16,12 +7,20 @@ import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
 import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoField;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -50,6 +49,7 @@ import org.uitto.kryo.internal.CollectionContents;
 import org.uitto.kryo.internal.DeclaredType;
 import org.uitto.kryo.internal.FieldModel;
 import org.uitto.kryo.internal.ScalaClasses;
+import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
@@ -214,7 +214,11 @@ abstract class ColumnWriter {
             return new Literal(type, type == Float.class ? List.of("FLOAT", "DOUBLE") : List.of("DOUBLE"));
         } else if (DECIMALS.contains(type)) {
             return new Decimal(type);
-        } else if (type == Instant.class || type == LocalDateTime.class || type == Date.class || type == OffsetDateTime.class || type == ZonedDateTime.class) {
+        } else if (type == Instant.class
+                || type == LocalDateTime.class
+                || type == Date.class
+                || type == OffsetDateTime.class
+                || type == ZonedDateTime.class) {
             return new Time(type, TIMESTAMP_NS, TIMESTAMP, Column.INEXACT_TIMESTAMP);
         } else if (type == LocalDate.class) {
             return new Time(type, "DATE");
@@ -357,26 +361,26 @@ abstract class ColumnWriter {
             if (time instanceof Instant instant && Math.abs(instant.getEpochSecond()) < 1L << 40) {
                 time = LocalDateTime.ofEpochSecond(instant.getEpochSecond(), instant.getNano(), ZoneOffset.UTC);
             }
-            if (time instanceof LocalDateTime local) {
-                onYear(local.getYear());
-                onNanos(local.get(ChronoField.NANO_OF_SECOND));
-                // DuckDB's date functions round to microseconds, and would put the end of a day into the next one.
-                if (local.get(ChronoField.SECOND_OF_MINUTE) == 59
-                        && local.get(ChronoField.NANO_OF_SECOND) >= 999_999_500) {
-                    types.remove(TIMESTAMP_NS);
+            switch (time) {
+                case LocalDateTime local -> {
+                    onYear(local.getYear());
+                    onNanos(local.get(ChronoField.NANO_OF_SECOND));
+                    // DuckDB's date functions round to microseconds, and would put the end of a day into the next one.
+                    if (local.get(ChronoField.SECOND_OF_MINUTE) == 59
+                            && local.get(ChronoField.NANO_OF_SECOND) >= 999_999_500) {
+                        types.remove(TIMESTAMP_NS);
+                    }
                 }
-            } else if (time instanceof LocalDate date) {
-                onYear(date.getYear());
-            } else if (time instanceof LocalTime local) {
-                onNanos(local.get(ChronoField.NANO_OF_SECOND));
-            } else if (time instanceof OffsetTime offset) {
-                onNanos(offset.get(ChronoField.NANO_OF_SECOND));
-                if (Math.abs(offset.getOffset().getTotalSeconds()) >= MAX_OFFSET_SECONDS) {
-                    types.clear();
+                case LocalDate date -> onYear(date.getYear());
+                case LocalTime local -> onNanos(local.get(ChronoField.NANO_OF_SECOND));
+                case OffsetTime offset -> {
+                    onNanos(offset.get(ChronoField.NANO_OF_SECOND));
+                    if (Math.abs(offset.getOffset().getTotalSeconds()) >= MAX_OFFSET_SECONDS) {
+                        types.clear();
+                    }
+                    time = DateTimeFormatter.ISO_OFFSET_TIME.format(offset).replace("Z", "+00:00");
                 }
-                time = DateTimeFormatter.ISO_OFFSET_TIME.format(offset).replace("Z", "+00:00");
-            } else {
-                types.clear();
+                default -> types.clear();
             }
             json.append('"').append(time).append('"');
         }
@@ -430,7 +434,10 @@ abstract class ColumnWriter {
                 types.remove("INTERVAL");
             }
             Duration length = duration.abs();
-            String withinHour = LocalTime.MIDNIGHT.plus(length).format(DateTimeFormatter.ISO_LOCAL_TIME).substring(2);
+            String withinHour = LocalTime.MIDNIGHT
+                    .plus(length)
+                    .format(DateTimeFormatter.ISO_LOCAL_TIME)
+                    .substring(2);
             return (duration.isNegative() ? "-" : "") + length.toHours() + withinHour;
         }
     }

@@ -1,9 +1,11 @@
 # Three nodes on Kubernetes, each with a stable name and its own volume. In the repository root, after `mvn -DskipTests
 # package`:
 #   podman build -f config/Containerfile -t registry.example.com/uitto:1 . && podman push registry.example.com/uitto:1
+#   export UITTO_TLS_PASSWORD=... && config/make-certificates --operator tls node
+#   kubectl create secret generic uitto-tls --from-file=tls/node.p12 --from-file=tls/trust.p12 --from-literal=password="$UITTO_TLS_PASSWORD"
 #   kubectl apply -f config/kubernetes.yaml
 # Replace registry.example.com with your registry. docs/operate/kubernetes.md explains how to run your own
-# application.
+# application. Do not apply this file to a cluster that runs without TLS: enabling it needs a full stop.
 
 apiVersion: v1
 kind: ConfigMap
@@ -29,7 +31,21 @@ data:
       loglevel = WARNING
     }
 
-    # HTTP: the web pages, /metrics, /ready and /live.
+    # Mutual TLS; config/tls.conf explains each setting.
+    uitto.remoting.require-operator-certificate = on
+    pekko.remote.artery {
+      transport = tls-tcp
+      ssl.ssl-engine-provider = "org.uitto.tls.NodeKeys"
+      ssl.config-ssl-engine {
+        key-store = "/etc/tls/node.p12"
+        trust-store = "/etc/tls/trust.p12"
+        key-store-password = ${UITTO_TLS_PASSWORD}
+        key-password = ${UITTO_TLS_PASSWORD}
+        trust-store-password = ${UITTO_TLS_PASSWORD}
+      }
+    }
+
+    # HTTP: /metrics, /ready and /live. The web pages have no authentication, and need trusted-network = on.
     uitto-web {
       bind-hostname = "0.0.0.0"
       addresses {
@@ -79,6 +95,8 @@ spec:
           env:
             - name: POD_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            - name: UITTO_TLS_PASSWORD
+              valueFrom: { secretKeyRef: { name: uitto-tls, key: password } }
           ports:
             - { name: uitto, containerPort: 7351 }
             - { name: web, containerPort: 7361 }
@@ -102,9 +120,12 @@ spec:
           volumeMounts:
             - { name: data, mountPath: /data }
             - { name: settings, mountPath: /etc/uitto }
+            - { name: tls, mountPath: /etc/tls }
       volumes:
         - name: settings
           configMap: { name: uitto }
+        - name: tls
+          secret: { secretName: uitto-tls }
   volumeClaimTemplates: # Each node gets its volume back. Local disks also work, if only a minority is lost at a time.
     - metadata: { name: data }
       spec:

@@ -38,8 +38,12 @@ jvmOptions: >-
 # For example: uitto.entities.store = disk
 settings: ""
 
-# A Secret with node.p12 (an operator certificate), trust.p12 and password. Without it, the remoting port is unauthenticated.
+# A Secret with node.p12 (an operator certificate), trust.p12 and password, for mutual TLS. Required, unless the network is trusted.
+# Setting or clearing it needs a full stop; see docs/operate/kubernetes.md.
 tlsSecret: ""
+
+# Whether to run without TLS, because only the cluster's nodes and clients can reach "port", as with a NetworkPolicy.
+trustedNetwork: false
 
 backup:
   # s3://BUCKET/PREFIX, or a directory below /backups if "claim" is set.

@@ -1,9 +1,9 @@
 # In this directory, after the jar is built:
 #   docker build -t tickets .
 #   docker run --name a --network tickets -v tickets-a:/data -p 8081:8081 \
-#     -e UITTO_NODE=a -e UITTO_MEMBERS=a=a:7351,b=b:7351,c=c:7351 tickets
+#     -e UITTO_NODE=a -e UITTO_MEMBERS=a=a:7351,b=b:7351,c=c:7351 -e UITTO_REMOTING_TRUSTED_NETWORK=on tickets
 #   docker exec a java -jar /opt/tickets.jar uitto status
-# Remoting is unauthenticated: keep the network private, or enable TLS as in docs/operate/security.md.
+# That declares the Docker network trusted, because remoting is unauthenticated. On any other, enable TLS as in docs/operate/security.md.
 FROM docker.io/library/eclipse-temurin:25-jre
 
 RUN useradd --system tickets && install -d -o tickets /data

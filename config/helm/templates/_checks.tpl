@@ -30,4 +30,22 @@
 {{- fail (printf "env sets %s, which belongs to the chart. Remove it, and use the value jvmOptions, settings or backup instead." .name) }}
 {{- end }}
 {{- end }}
+
+{{- if and .Values.image (not .Values.tlsSecret) (not .Values.trustedNetwork) (not (contains "tls-tcp" .Values.settings)) }}
+{{- fail "Without TLS, anyone who reaches a pod can read and change all data. For a new cluster, set tlsSecret; see docs/operate/kubernetes.md. To update a cluster that runs without TLS, or if only its nodes and clients can reach the pods, set trustedNetwork=true." }}
+{{- end }}
+
+{{/* A node with TLS cannot reach one without it, so a rolling update would stop at its first pod. */}}
+{{- range until (int .Values.replicationFactor) }}
+{{- $name := include "uitto.name" $ }}
+{{- with lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" $name .) }}
+{{- $hasTls := false }}
+{{- range .spec.volumes }}
+{{- $hasTls = or $hasTls (eq .name "tls") }}
+{{- end }}
+{{- if ne $hasTls (not (empty $.Values.tlsSecret)) }}
+{{- fail (printf "The pod %s runs %s tlsSecret, and changing that needs a full stop. Leave tlsSecret as it was, or first stop all pods, which keeps their volumes: kubectl delete statefulset %s --cascade=foreground --namespace %s" .metadata.name (ternary "with" "without" $hasTls) $name $.Release.Namespace) }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- end }}

@@ -35,6 +35,9 @@ uitto {
 }
 pekko.remote.artery.bind.hostname = "0.0.0.0"
 uitto-web.bind-hostname = "0.0.0.0"
+{{- if .Values.trustedNetwork }}
+uitto.remoting.trusted-network = on
+{{- end }}
 {{- if .Values.tlsSecret }}
 
 uitto.remoting.require-operator-certificate = on

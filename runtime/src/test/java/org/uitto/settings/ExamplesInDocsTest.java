@@ -50,7 +50,8 @@ class ExamplesInDocsTest {
     @MethodSource("pages")
     void documentedSettingsPassTheReview(Path page) {
         for (String example : examples(page)) {
-            Config settings = ConfigFactory.parseString(inItsBlock(example))
+            Config settings = ConfigFactory.parseString(
+                            inItsBlock(example).replace("(\"tls.conf\")", "(file(\"../config/tls.conf\"))"))
                     .withFallback(ENVIRONMENT)
                     .withFallback(DEFAULTS)
                     .resolve();

@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import org.uitto.internal.testing.Programs;
 
 /** Runs {@code config/make-certificates} as an operator does. */
-final class Certificates {
+public final class Certificates {
     static final Path CONFIG = Path.of("../config").toAbsolutePath().normalize();
-    static final String PASSWORD = "of-this-test";
+    public static final String PASSWORD = "of-this-test";
 
     /** Only "openssl ca" accepts an expiry time with a precision of seconds. */
     private static final String SHORT_LIVED_SCRIPT = """
@@ -53,6 +53,17 @@ final class Certificates {
                 Stream.concat(Stream.of("sh", CONFIG.resolve("make-certificates")), Stream.of(arguments))
                         .map(Object::toString)
                         .toList());
+    }
+
+    /** Creates the operator certificates {@code names} in {@code folder}, with {@link #PASSWORD}. */
+    public static Path create(Path folder, String... names) throws IOException, InterruptedException {
+        Outcome outcome = make(
+                PASSWORD,
+                Stream.concat(Stream.of("--operator", folder), Stream.of(names)).toArray());
+        if (outcome.exitCode() != 0) {
+            throw new IOException(outcome.output());
+        }
+        return folder;
     }
 
     /** Issues a short-lived certificate for {@code name}, signed by the CA in {@code folder}. */

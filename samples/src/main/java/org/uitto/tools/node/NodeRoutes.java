@@ -44,12 +44,15 @@ final class NodeRoutes {
         routes.add(MonitoringRoutes.clusterPage(system, web));
         WebAddress own = web.own().get();
         SameOriginFilter filter = new SameOriginFilter(own, web.pages());
-        web.exposureWarning(config).ifPresent(opening -> system.log().warn("{}", opening));
         Route all = concat(
                 WebFiles.redirectRootTo(actors.contains(SampleActor.CHAT) ? "/chat/" : "/cluster/"),
                 routes.toArray(Route[]::new));
-        Route served = concat(MonitoringRoutes.of(system, web), filter.around(all));
-        return WebServer.serve(system, own, web.bindHost().orElse(own.host()), served)
+        return WebServer.serve(
+                        system,
+                        own,
+                        web.bindHost().orElse(own.host()),
+                        MonitoringRoutes.of(system, web),
+                        filter.around(all))
                 .thenApply(_ -> Optional.of(own));
     }
 }

@@ -10,11 +10,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,10 +41,22 @@ class ChartTemplateTest {
 
     private String chart = "../config/helm";
 
+    private final List<String> options = new ArrayList<>();
+
+    @BeforeEach
+    void useTls() throws IOException {
+        options.addAll(List.of(
+                "-f",
+                Files.writeString(folder.resolve("tls.yaml"), "tlsSecret: tls").toString()));
+    }
+
     private Process helm(String values) throws Exception {
         assumeTrue(DebianEtcd.has("helm"), "Needs helm on the PATH");
         Path file = Files.writeString(folder.resolve("values.yaml"), values);
-        return new ProcessBuilder("helm", "template", "shop", chart, "-f", file.toString()).start();
+        List<String> command = new ArrayList<>(List.of("helm", "template", "shop", chart));
+        command.addAll(options);
+        command.addAll(List.of("-f", file.toString()));
+        return new ProcessBuilder(command).start();
     }
 
     /** Returns the objects by kind and name. */
@@ -64,6 +79,7 @@ class ChartTemplateTest {
     @CsvSource(delimiter = '|', textBlock = """
             replicas: 3                                                | Set image
             image: x, replicas: 2                                      | each group needs 3 nodes
+            image: x, tlsSecret: ""                                    | set trustedNetwork=true
             image: x, replica: 5                                       | replica
             image: x, replicas: 5, replicationFactor: 4                | replicationFactor
             image: x, backup: { location: bucket/shop }                | backup.location would be a directory on the pod
@@ -99,7 +115,7 @@ class ChartTemplateTest {
             assertEquals("ssd", all.at(pod + "/spec/nodeSelector/disk").asText());
             assertEquals("dedicated", all.at(pod + "/spec/tolerations/0/key").asText());
             assertEquals(
-                    "production", all.at(pod + "/spec/containers/0/env/1/value").asText());
+                    "production", all.at(pod + "/spec/containers/0/env/2/value").asText());
         }
         assertEquals("shop", all.at(NODE + "/metadata/annotations/team").asText());
         assertTrue(all.at("/ConfigMap shop/data/deployment.conf").asText().contains("backup.location = \"/backups\""));
@@ -155,6 +171,7 @@ class ChartTemplateTest {
                 dependencies: [{ name: uitto, version: "*", alias: orders }, { name: uitto, version: "*", alias: shipping }]
                 """);
         chart = parent.toString();
+        options.addAll(List.of("--set", "orders.tlsSecret=tls,shipping.tlsSecret=tls"));
 
         JsonNode one = render("{ orders: { image: a }, shipping: { enabled: false } }");
         JsonNode two = render("{ orders: { image: a }, shipping: { image: b, fullnameOverride: shipping } }");
@@ -171,6 +188,38 @@ class ChartTemplateTest {
         error = new String(suffixed.getErrorStream().readAllBytes(), UTF_8);
         assertTrue(error.contains("would share a ConfigMap"), error);
         assertNotEquals(0, suffixed.waitFor());
+    }
+
+    @Test
+    void aTrustedNetworkNeedsNoTls() throws Exception {
+        String settings = render("{ image: x, tlsSecret: '', trustedNetwork: true }")
+                .at("/ConfigMap shop/data/deployment.conf")
+                .asText();
+
+        assertTrue(settings.contains("\nuitto.remoting.trusted-network = on\n"), settings);
+        assertFalse(settings.contains("tls-tcp"), settings);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"data, tls, true", "tls, '', true", "data, '', false", "tls, tls, false", "'', tls, false"})
+    void tlsIsNotSwitchedWhileAPodRuns(String volumeOfPod, String secret, boolean isRefused) throws Exception {
+        try (FakeApiServer kubernetes = new FakeApiServer()) {
+            if (!volumeOfPod.isEmpty()) {
+                kubernetes.addPod("shop-1", volumeOfPod);
+            }
+            options.addAll(List.of(
+                    "--dry-run=server",
+                    "--disable-openapi-validation",
+                    "--kubeconfig",
+                    kubernetes.writeConfig(folder).toString()));
+
+            Process helm = helm("{ image: x, trustedNetwork: true, guardScaling: false, tlsSecret: '" + secret + "' }");
+            helm.getInputStream().readAllBytes();
+            String error = new String(helm.getErrorStream().readAllBytes(), UTF_8);
+
+            assertEquals(isRefused, error.contains("kubectl delete statefulset shop"), error);
+            assertEquals(isRefused, helm.waitFor() != 0, error);
+        }
     }
 
     @Test

@@ -25,10 +25,13 @@ import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.Raft;
+import org.uitto.access.Connections;
 import org.uitto.log.NodeId;
+import org.uitto.samples.Certificates;
 import org.uitto.settings.SettingsReview;
 import org.uitto.tools.commandline.ActorSystems;
 
@@ -93,6 +96,7 @@ class DeploymentFilesTest {
             String contact = settings.getString("uitto.members." + ConfigUtil.joinPath(pod));
             assertEquals(pod + domain + ":" + portOf("uitto"), contact);
             assertEquals(contact, contact(settings, "canonical"));
+            assertTrue(Connections.of(settings).authenticated());
             assertEquals("0.0.0.0:" + portOf("uitto"), contact(settings, "bind"));
             assertEquals(
                     pod + domain + ":" + portOf("web"),
@@ -103,12 +107,21 @@ class DeploymentFilesTest {
                 manifest.settingsOf("uitto-0").getObject("uitto.members").keySet());
     }
 
+    @Tag("thorough")
     @Test
-    void aNodeAcceptsThePodsSettings(@TempDir Path data) {
+    void aNodeAcceptsThePodsSettings(@TempDir Path data, @TempDir Path keys) throws IOException, InterruptedException {
         Config settings = manifest.settingsOf("uitto-1");
         assertEquals(List.of(), SettingsReview.of(settings, ConfigFactory.defaultReference()));
 
         Config here = ANY_PORT.withValue("uitto.data-directory", ConfigValueFactory.fromAnyRef(data.toString()));
+        Certificates.create(keys, "node");
+        for (String store : List.of("key-store", "trust-store")) {
+            String path = "pekko.remote.artery.ssl.config-ssl-engine." + store;
+            here = here.withValue(
+                    path,
+                    ConfigValueFactory.fromAnyRef(
+                            settings.getString(path).replace(mountPathOf("tls"), keys.toString())));
+        }
         ActorSystem<Void> system = ActorSystems.start(here.withFallback(settings), Behaviors.empty());
         try {
             assertEquals(Optional.of(new NodeId("uitto-1")), Raft.get(system).node());

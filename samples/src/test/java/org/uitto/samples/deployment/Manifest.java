@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import org.uitto.samples.Certificates;
 import org.uitto.settings.NodeConfig;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -71,7 +72,8 @@ final class Manifest {
     /** Returns the settings of the node in {@code pod}, with the samples' defaults as fallback. */
     Config settingsOf(String pod) {
         return NodeConfig.complete(ConfigFactory.parseString(settings().getOrDefault("node.conf", ""))
-                .withFallback(ConfigFactory.parseMap(Map.of("POD_NAME", pod)))
+                .withFallback(
+                        ConfigFactory.parseMap(Map.of("POD_NAME", pod, "UITTO_TLS_PASSWORD", Certificates.PASSWORD)))
                 .withFallback(ConfigFactory.load())
                 .resolve());
     }

@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.nemesis.Namespaces;
+import org.uitto.samples.Certificates;
 
 /**
  * Simulates the pods of the manifest as processes, each on its own host and with the DNS name that Kubernetes would
@@ -49,7 +50,7 @@ final class Pods implements AutoCloseable {
     }
 
     /** Starts {@code pod} on {@code host} and points its name there. Its volume keeps its earlier contents. */
-    void start(String pod, String host) throws IOException {
+    void start(String pod, String host) throws IOException, InterruptedException {
         Path root = folder.resolve(pod);
         if (!Files.exists(root)) {
             prepare(root);
@@ -64,7 +65,9 @@ final class Pods implements AutoCloseable {
         writeNames();
     }
 
-    private void prepare(Path root) throws IOException {
+    private void prepare(Path root) throws IOException, InterruptedException {
+        String secret = manifest.container().at("/volumeMounts/2/mountPath").asText();
+        Path keys = Certificates.create(folder.resolve("tls"), "node");
         String mounted = manifest.container().at("/volumeMounts/0/mountPath").asText();
         Files.createDirectories(below(root, mounted));
         List<String> command = image.command();
@@ -73,7 +76,9 @@ final class Pods implements AutoCloseable {
         for (Map.Entry<String, String> file : manifest.settings().entrySet()) {
             Files.writeString(
                     settings.resolve(file.getKey()),
-                    file.getValue().replace("\"" + mounted, "\"" + below(root, mounted)));
+                    file.getValue()
+                            .replace("\"" + mounted, "\"" + below(root, mounted))
+                            .replace("\"" + secret, "\"" + keys));
         }
         Path jar = below(root, command.get(command.indexOf("-jar") + 1));
         Files.createDirectories(jar.getParent());
@@ -115,6 +120,7 @@ final class Pods implements AutoCloseable {
         Map<String, String> environment = builder.environment();
         environment.putAll(image.environment());
         environment.put("POD_NAME", pod);
+        environment.put("UITTO_TLS_PASSWORD", Certificates.PASSWORD);
         environment.put("UITTO_CACHE", "off"); // The image's cache is created when the image is built.
         environment.merge(
                 "PATH",

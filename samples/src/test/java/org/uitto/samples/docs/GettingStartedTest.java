@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.uitto.samples.Certificates;
 import org.uitto.samples.TestJvm;
 
 /** {@code docs/guide/getting-started.md} works as written: its files are compiled, and its nodes run. */
@@ -145,6 +146,8 @@ class GettingStartedTest {
         compile(Files.writeString(folder.resolve("Transfers.java"), TRANSFERS));
         String shown =
                 Block.with("docs/operate/deployment.md", "cluster = \"shop\"").text();
+        Certificates.create(folder.resolve("tls"), "a", "b", "c");
+        Files.copy(Path.of("../config/tls.conf"), folder.resolve("tls.conf"));
         List<Process> nodes = new ArrayList<>();
         try {
             for (String node : List.of("a", "b", "c")) {
@@ -153,7 +156,8 @@ class GettingStartedTest {
                         .replace("/var/lib/shop", "shop-" + node);
                 Path file = Files.writeString(folder.resolve(node + ".conf"), tutorial.withFreePorts(settings));
                 String main = node.equals("c") ? "com.example.Transfers" : "com.example.Node";
-                nodes.add(start(node, Map.of(), "-Dconfig.file=" + file, main));
+                nodes.add(start(
+                        node, Map.of("UITTO_TLS_PASSWORD", Certificates.PASSWORD), "-Dconfig.file=" + file, main));
             }
             assertEquals("The balance is 100", Tutorial.deposit(nodes.get(0), output("a"), 100));
 

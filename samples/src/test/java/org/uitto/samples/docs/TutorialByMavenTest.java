@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.uitto.samples.Certificates;
 
 /**
  * Follows {@code docs/guide/getting-started.md} with Maven as a new user would: installs the library, builds the
@@ -92,13 +93,15 @@ class TutorialByMavenTest {
                 uitto.members { a = "127.0.0.1:7351", b = "127.0.0.1:7352", c = "127.0.0.1:7353" }
                 uitto.data-directory = "packaged/"${NODE}
                 """;
+        Certificates.create(project.resolve("tls"), "a", "b", "c");
+        Files.copy(Path.of("../config/tls.conf"), folder.resolve("tls.conf"));
         Path file = Files.writeString(folder.resolve("node.conf"), settings + "\n" + tutorial.withFreePorts(overrides));
         String start = commands.lineWith("java ").replace("/etc/uitto/node.conf", "'" + file + "'");
         runNodes(
                 maven,
                 project,
                 Stream.of("a", "b", "c")
-                        .map(node -> "NODE=" + node + " " + start)
+                        .map(node -> "NODE=" + node + " UITTO_TLS_PASSWORD=" + Certificates.PASSWORD + " " + start)
                         .toList());
     }
 

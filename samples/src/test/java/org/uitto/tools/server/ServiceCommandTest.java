@@ -1,6 +1,6 @@
 package org.uitto.tools.server;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -16,15 +16,17 @@ import org.uitto.tools.commandline.SettingsRefused;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The warning about a port that is open to the network. */
+/** The refusal of a port that is open to the network. */
 class ServiceCommandTest {
     /** Fails at the point where a service would start listening. */
     @Command
     private static final class NeverListening extends ServiceCommand {
+        private final String root;
         private final String settings;
 
         NeverListening(String name, String settings) {
             super(name, 1);
+            this.root = "uitto-" + name;
             this.settings = settings;
         }
 
@@ -40,7 +42,8 @@ class ServiceCommandTest {
 
         @Override
         protected ServingNode start(Config all, String atHost, int atPort) {
-            throw new SettingsRefused("not started");
+            throw new SettingsRefused(
+                    new ServiceSettings(all, root).openPortError(atHost).orElse("not started"));
         }
     }
 
@@ -51,15 +54,18 @@ class ServiceCommandTest {
         "etcd, 0.0.0.0, uitto-etcd.tls.cert-file = node.pem, true",
         "etcd, 0.0.0.0, uitto-etcd.tls.trusted-ca-file = ca.pem, false",
         "redis, 0.0.0.0, uitto-redis.password = secret, false",
+        "redis, 0.0.0.0, uitto-redis.trusted-network = on, false",
+        "redis, 0.0.0.0, uitto.remoting.trusted-network = on, true",
+        "etcd, 0.0.0.0 --trusted-network, '', false",
         "redis, 127.0.0.1, '', false"
     })
-    void warnsOfAnOpenPortWithoutAuthentication(String service, String host, String settings, boolean warns) {
+    void refusesAnOpenPortWithoutAuthentication(String service, String host, String settings, boolean isRefused) {
         StringWriter err = new StringWriter();
 
         new CommandLine(new NeverListening(service, settings))
                 .setErr(new PrintWriter(err))
-                .execute("--host", host, "--data", "unused");
+                .execute(("--data unused --host " + host).split(" ", -1));
 
-        assertEquals(warns, err.toString().startsWith("Warning: " + service + " listens at "), err::toString);
+        assertTrue(err.toString().contains(isRefused ? service + " would listen at " : "not started"), err::toString);
     }
 }

@@ -1,7 +1,7 @@
 package org.uitto.access.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.Config;
@@ -9,6 +9,8 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import java.nio.file.Path;
 import java.util.List;
+import org.apache.pekko.ConfigurationException;
+import org.apache.pekko.actor.ActorSystem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,12 +19,14 @@ import org.uitto.access.Connections;
 import org.uitto.settings.Finding;
 import org.uitto.settings.NodeConfig;
 
-/** Unauthenticated access causes a warning, and configured TLS is never disabled silently. These tests open no port. */
+/** Unauthenticated access from the network is refused, and configured TLS is never disabled silently. These tests open no port. */
 class SecurityConfigCheckTest {
     private static final Path CONFIG = Path.of("../../config").toAbsolutePath().normalize();
     private static final String CLOSED = "pekko.remote.deployment.enable-allow-list = on\n";
     private static final String LOOPBACK = "pekko.remote.artery.canonical.hostname = \"127.0.0.1\"\n";
     private static final String TLS = "include required(file(\"" + CONFIG.resolve("tls.conf") + "\"))\n";
+    private static final String NETWORK = "pekko.remote.artery.canonical.hostname = \"10.1.2.3\"\n";
+    private static final String TRUSTED = "uitto.remoting.trusted-network = on";
     private static final String PLAIN = "pekko.remote.artery.transport = tcp\n";
 
     private static List<Finding> findings(String settings) {
@@ -43,17 +47,51 @@ class SecurityConfigCheckTest {
 
     @ParameterizedTest
     @CsvSource({"10.1.2.3, 10.1.2.3", "0.0.0.0, every address of this machine", "::, every address of this machine"})
-    void warnsOfPlainTcpOnTheNetworkAndGivesTheFix(String host, String named) {
+    void refusesPlainTcpOnTheNetworkAndGivesTheFix(String host, String named) {
         Finding finding = findings(CLOSED + "pekko.remote.artery.canonical.hostname = \"" + host + "\"")
                 .getFirst();
 
         assertEquals("pekko.remote.artery.canonical.hostname", finding.path());
-        assertFalse(finding.isRefused());
+        assertTrue(finding.isRefused());
         assertTrue(
                 finding.text()
                         .contains("open to the network at " + named + ", plain TCP: connections are unauthenticated"),
                 finding.text());
-        assertTrue(finding.text().contains("include required(\"tls.conf\")"), finding.text());
+        assertTrue(finding.text().contains("Enable TLS"), finding.text());
+        assertTrue(finding.text().contains(TRUSTED), finding.text());
+    }
+
+    @Test
+    void acceptsPlainTcpOnATrustedNetwork() {
+        assertEquals(List.of(), paths(CLOSED + NETWORK + TRUSTED));
+    }
+
+    @Test
+    void refusesTlsWithoutMutualAuthenticationOnTheNetwork() {
+        Finding finding = findings(CLOSED + NETWORK + TLS + Connections.MUTUAL_AUTHENTICATION + " = off")
+                .getFirst();
+
+        assertTrue(finding.isRefused());
+        assertTrue(finding.text().contains(Connections.MUTUAL_AUTHENTICATION + " = on"), finding.text());
+    }
+
+    /** No machine has this address, so an attempt to bind it would fail with another exception. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            uitto { node = a, members.a = "192.0.2.1:7351" } | uitto.remoting.trusted-network = on
+            uitto.contact-points = ["127.0.0.1:1"]           | uitto.remoting.trusted-network = on
+            uitto.node = ""                                  | environment variables
+            uitto { node = x, members.a = "127.0.0.1:1" }    | is not one of the members
+            """)
+    void anActorSystemIsRefusedBeforeItListens(String settings, String expected) {
+        Config config = ConfigFactory.load(ConfigFactory.parseString(
+                "include required(classpath(\"uitto.conf\"))\npekko.remote.artery.bind.hostname = \"192.0.2.1\"\n"
+                        + settings));
+
+        String message = assertThrows(ConfigurationException.class, () -> ActorSystem.create("uitto", config))
+                .toString();
+
+        assertTrue(message.contains(expected), message);
     }
 
     @Test

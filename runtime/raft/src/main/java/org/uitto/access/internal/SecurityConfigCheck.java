@@ -13,6 +13,7 @@ import org.uitto.settings.Finding;
 public final class SecurityConfigCheck {
 
     private static final String TLS = "pekko.remote.artery.ssl";
+    private static final String TRUSTED_NETWORK = "uitto.remoting.trusted-network";
     private static final String ALLOW_LIST = "pekko.remote.deployment.enable-allow-list";
 
     private SecurityConfigCheck() {}
@@ -26,15 +27,13 @@ public final class SecurityConfigCheck {
                     .ifPresent(setting ->
                             findings.add(new Finding(Connections.TRANSPORT, tlsOverriddenMessage(setting), true)));
         }
-        if (connections.encrypted() && !connections.authenticated()) {
+        Optional<Finding> openPort = openPort(settings);
+        openPort.ifPresent(findings::add);
+        if (openPort.isEmpty() && connections.encrypted() && !connections.authenticated()) {
             findings.add(new Finding(
                     Connections.MUTUAL_AUTHENTICATION,
                     "without mutual authentication, TLS accepts unauthenticated connections from anyone who can reach the port. Set it to on, on every node and client.",
                     false));
-        }
-        ListeningHost host = ListeningHost.ofRemoting(settings);
-        if (!connections.encrypted() && host.isOpenToOthers()) {
-            findings.add(new Finding(ListeningHost.pathIn(settings), openPortMessage(host, connections), false));
         }
         if (!settings.getBoolean(ALLOW_LIST)) {
             findings.add(new Finding(
@@ -44,6 +43,15 @@ public final class SecurityConfigCheck {
                     false));
         }
         return findings;
+    }
+
+    /** Returns the error for remoting that listens beyond loopback without authentication, on a network that is not declared trusted. */
+    public static Optional<Finding> openPort(Config settings) {
+        Connections connections = Connections.of(settings);
+        ListeningHost host = ListeningHost.ofRemoting(settings);
+        return connections.authenticated() || settings.getBoolean(TRUSTED_NETWORK) || !host.isOpenToOthers()
+                ? Optional.empty()
+                : Optional.of(new Finding(ListeningHost.pathIn(settings), openPortMessage(host, connections), true));
     }
 
     /** Returns a TLS setting that the user has made, which shows that the user expects TLS to be on. */
@@ -64,7 +72,13 @@ public final class SecurityConfigCheck {
     }
 
     private static String openPortMessage(ListeningHost host, Connections connections) {
-        return "remoting is open to the network at " + host + ", " + connections
-                + ". Anyone who can reach the port can read and change the state of all replicated actors, and can stop this process. Add include required(\"tls.conf\") as the last include to the file of every node and client, see docs/operate/security.md; or restrict the port to members and clients with a firewall.";
+        String authenticate = connections.encrypted()
+                ? "Set " + Connections.MUTUAL_AUTHENTICATION + " = on"
+                : "Enable TLS on every node and client, which needs a full stop of a running cluster";
+        return "remoting would be open to the network at " + host + ", " + connections
+                + ". Anyone who can reach the port could read and change all data, and stop this process. "
+                + authenticate
+                + "; see docs/operate/security.md. Or, if only this cluster's nodes and clients can reach the port, set "
+                + TRUSTED_NETWORK + " = on.";
     }
 }

@@ -17,6 +17,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.Raft;
+import org.uitto.access.internal.SecurityConfigCheck;
 import org.uitto.settings.NodeConfig;
 import org.uitto.settings.internal.ConfigFiles;
 
@@ -85,6 +86,7 @@ public final class ActorSystems {
      * @throws SettingsRefused if it cannot be started with {@code settings}
      */
     public static ActorSystem<Void> startClient(Config settings) {
+        requireProtectedPort(settings);
         ActorSystem<Void> system = start(settings, Behaviors.empty());
         try {
             Raft.get(system);
@@ -92,6 +94,19 @@ public final class ActorSystems {
             return system;
         } catch (ConfigurationException | ConfigException e) {
             stop(system);
+            throw new SettingsRefused(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** A command uses Pekko's own provider, so {@code Raft.get} would refuse the port only after it is open. */
+    private static void requireProtectedPort(Config settings) {
+        try {
+            if (settings.getString("pekko.actor.provider").equals("remote")) {
+                SecurityConfigCheck.openPort(settings).ifPresent(finding -> {
+                    throw new SettingsRefused("This command listens for the nodes' replies, and " + finding.text());
+                });
+            }
+        } catch (ConfigException e) {
             throw new SettingsRefused(String.valueOf(e.getMessage()));
         }
     }

@@ -6,6 +6,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.get;
 import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
 import static org.apache.pekko.http.javadsl.server.Directives.pathEndOrSingleSlash;
 import static org.apache.pekko.http.javadsl.server.Directives.pathPrefix;
+import static org.apache.pekko.http.javadsl.server.Directives.reject;
 
 import java.time.Duration;
 import java.util.Map;
@@ -57,22 +58,23 @@ public final class MonitoringRoutes {
 
     /** Serves only these routes, at this node's address {@code own}. A failure to listen is logged. */
     public static void serve(ActorSystem<?> system, WebSettings web, WebAddress own) {
-        Route routes = of(system, web);
+        Route pages = reject();
         try {
             Class.forName("com.fasterxml.jackson.databind.ObjectMapper"); // An optional dependency of the page.
             Route page = concat(WebFiles.redirectRootTo("/cluster/"), clusterPage(system, web));
-            routes = concat(routes, new SameOriginFilter(own, web.pages()).around(page));
+            pages = new SameOriginFilter(own, web.pages()).around(page);
         } catch (ClassNotFoundException _) {
             system.log().warn("The cluster page is not served. Add jackson-databind to the class path.");
         }
-        web.exposureWarning(system.settings().config())
-                .ifPresent(warning -> system.log().warn("{}", warning));
-        WebServer.serve(system, own, web.bindHost().orElse(own.host()), routes).whenComplete((_, failure) -> {
-            if (failure != null) {
-                system.log()
-                        .warn("/metrics, /ready, /live and the cluster page are not served: {}", failure.getMessage());
-            }
-        });
+        WebServer.serve(system, own, web.bindHost().orElse(own.host()), of(system, web), pages)
+                .whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        system.log()
+                                .warn(
+                                        "/metrics, /ready, /live and the cluster page are not served: {}",
+                                        failure.getMessage());
+                    }
+                });
     }
 
     /**

@@ -46,7 +46,7 @@ public abstract class ServiceCommand implements Callable<Integer> {
             paramLabel = "ADDRESS",
             description =
                     "The local address to listen on. Default: " + LOOPBACK
-                            + ", or with --config the one in the configured addresses. On any other address, anyone who can reach the port can read and write all data, unless --trusted-ca-file or a password is configured.")
+                            + ", or with --config the one in the configured addresses. Any other address needs --trusted-ca-file, a password or --trusted-network.")
     private @Nullable String host;
 
     @Option(
@@ -63,6 +63,12 @@ public abstract class ServiceCommand implements Callable<Integer> {
             paramLabel = "FILE",
             description = "Accept only clients with a certificate signed by this CA.")
     private String trustedCa = "";
+
+    @Option(
+            names = "--trusted-network",
+            description =
+                    "Allow unauthenticated clients beyond loopback: anyone who can reach the port can read and write all data.")
+    private boolean isNetworkTrusted;
 
     @Option(
             names = "--web-address",
@@ -122,11 +128,6 @@ public abstract class ServiceCommand implements Callable<Integer> {
     /** Returns each node's configured client address, and rejects invalid ones. */
     protected abstract Map<String, Contact> addresses(Config settings);
 
-    /** Returns whether the service's data can require authentication, so that it must warn of an open port itself. */
-    protected boolean storesUsers() {
-        return false;
-    }
-
     /** Starts a node, and returns once it is serving. */
     protected abstract ServingNode start(Config settings, String atHost, int atPort);
 
@@ -143,11 +144,6 @@ public abstract class ServiceCommand implements Callable<Integer> {
         Contact address =
                 addresses(settings).getOrDefault(settings.getString("uitto.node"), new Contact(LOOPBACK, defaultPort));
         String atHost = host == null ? address.host() : host;
-        if (!storesUsers()) {
-            new ServiceSettings(settings, "uitto-" + name)
-                    .exposureWarning(atHost)
-                    .ifPresent(this::warn);
-        }
         try (ServingNode node = start(settings, atHost, port == null ? address.port() : port)) {
             if (isUpgrading) {
                 node.upgrade();
@@ -190,6 +186,10 @@ public abstract class ServiceCommand implements Callable<Integer> {
                 settings = settings.withValue(
                         "uitto-" + name + ".tls." + file.getKey(), ConfigValueFactory.fromAnyRef(file.getValue()));
             }
+        }
+        if (isNetworkTrusted) {
+            settings = settings.withValue(
+                    "uitto-" + name + "." + ServiceSettings.TRUSTED_NETWORK, ConfigValueFactory.fromAnyRef(true));
         }
         return webAddress == null
                 ? settings

@@ -19,6 +19,8 @@ import org.uitto.tools.tls.ServerTls;
  * @param root the name of the service's block
  */
 public record ServiceSettings(Config settings, String root) {
+    static final String TRUSTED_NETWORK = "trusted-network";
+
     /**
      * Runs {@code reader}, and translates its exceptions.
      *
@@ -108,18 +110,20 @@ public record ServiceSettings(Config settings, String root) {
         return ServerTls.of(settings, path("tls"), factory);
     }
 
-    /** Returns a warning if other machines can reach {@code host}, and the settings require no authentication. */
-    public Optional<String> exposureWarning(String host) {
+    /** Returns the error for listening at {@code host} beyond loopback without authentication, unless that network is declared trusted. */
+    public Optional<String> openPortError(String host) {
         ListeningHost listening = new ListeningHost(host);
         boolean canHavePassword = settings.hasPath(path("password"));
         boolean authenticates = !settings.getString(path("tls.trusted-ca-file")).isEmpty()
                 || (canHavePassword && !settings.getString(path("password")).isEmpty());
-        if (authenticates || !listening.isOpenToOthers()) {
+        if (authenticates || read(() -> settings.getBoolean(path(TRUSTED_NETWORK))) || !listening.isOpenToOthers()) {
             return Optional.empty();
         }
-        return Optional.of(root.replaceFirst("^uitto-", "") + " listens at " + listening
-                + " without authentication, so anyone who reaches the port can read and change all data. Require client"
+        return Optional.of(root.replaceFirst("^uitto-", "") + " would listen at " + listening
+                + " without authentication, so anyone who reaches the port could read and change all data. Require client"
                 + " certificates with --cert-file, --key-file and --trusted-ca-file (" + path("tls") + ")"
-                + (canHavePassword ? ", or set " + path("password") + "." : "."));
+                + (canHavePassword ? ", or set " + path("password") : "")
+                + ". Or, if only its clients can reach the port, pass --trusted-network (" + path(TRUSTED_NETWORK)
+                + " = on).");
     }
 }

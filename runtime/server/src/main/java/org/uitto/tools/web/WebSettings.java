@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.uitto.access.internal.ListeningHost;
 import org.uitto.tools.commandline.SettingsRefused;
 
 /**
@@ -103,22 +102,6 @@ public record WebSettings(
     /** Returns all allowed origins. */
     public List<WebAddress> pages() {
         return Stream.concat(addresses.values().stream(), origins.stream()).toList();
-    }
-
-    /** Returns a warning if this node's pages are reachable from other machines. */
-    public Optional<String> exposureWarning(Config config) {
-        ListeningHost host = new ListeningHost(
-                bindHost().or(() -> own().map(WebAddress::host)).orElse("127.0.0.1"));
-        if (!host.isOpenToOthers()) {
-            return Optional.empty();
-        }
-        String setting = bindHost().isPresent() ? BIND_HOST : ADDRESSES;
-        return Optional.of(
-                setting + " (" + config.getValue(setting).origin().description()
-                        + "): the pages of this node are open to the network at " + host
-                        + ", over plain HTTP and without authentication: anyone who can reach them can read the metrics, use the chat sample if it runs, and see the cluster page"
-                        + (actions ? ", including its leadership transfer" : "") + ". Set " + BIND_HOST
-                        + " = \"127.0.0.1\", and put a proxy with authentication and TLS in front of it, see docs/operate/security.md.");
     }
 
     /** Returns this node's web address, if it has one. */

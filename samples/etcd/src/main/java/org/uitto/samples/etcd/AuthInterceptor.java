@@ -27,8 +27,15 @@ final class AuthInterceptor implements ServerInterceptor {
     private final EtcdNode node;
     private final Tokens tokens;
     private final boolean usesCertificateNames;
+    private final Optional<String> errorWithoutUsers;
 
-    AuthInterceptor(EtcdNode node, Tokens tokens, boolean usesCertificateNames) {
+    /**
+     * Creates the interceptor.
+     *
+     * @param errorWithoutUsers present if only users protect the port, which then serves no data until this replica has them enabled
+     */
+    AuthInterceptor(EtcdNode node, Tokens tokens, boolean usesCertificateNames, Optional<String> errorWithoutUsers) {
+        this.errorWithoutUsers = errorWithoutUsers;
         this.node = node;
         this.tokens = tokens;
         this.usesCertificateNames = usesCertificateNames;
@@ -37,6 +44,11 @@ final class AuthInterceptor implements ServerInterceptor {
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        if (errorWithoutUsers.isPresent() && !node.local().latest().auth().isEnabled()) {
+            // Unavailable, so that the client of a node that is still recovering tries another one.
+            call.close(Status.UNAVAILABLE.withDescription(errorWithoutUsers.get()), new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
         Credentials caller = Credentials.of(
                 headers,
                 tokens,

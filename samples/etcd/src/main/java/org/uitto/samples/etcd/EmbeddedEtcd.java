@@ -1,5 +1,6 @@
 package org.uitto.samples.etcd;
 
+import com.google.common.base.Throwables;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
@@ -84,7 +85,15 @@ public final class EmbeddedEtcd implements AutoCloseable {
         ServingNode.requireKryoIds(settings, "etcd");
         EtcdSettings own = EtcdSettings.of(settings);
         Contact address = new ServiceSettings(settings, "uitto-etcd").ownAddress(2379);
-        EtcdServer.start(system, new InetSocketAddress(address.host(), address.port()), own);
+        var _ = EtcdServer.start(system, new InetSocketAddress(address.host(), address.port()), own)
+                .ready()
+                .exceptionally(failure -> {
+                    system.log()
+                            .error(
+                                    "etcd is not served: {}",
+                                    Throwables.getRootCause(failure).getMessage());
+                    return failure;
+                });
     }
 
     /** Returns the client URL, such as {@code http://127.0.0.1:2379}. */

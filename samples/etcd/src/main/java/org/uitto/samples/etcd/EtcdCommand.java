@@ -81,11 +81,6 @@ public final class EtcdCommand extends ServiceCommand {
     }
 
     @Override
-    protected boolean storesUsers() {
-        return true;
-    }
-
-    @Override
     protected ServingNode start(Config settings, String atHost, int atPort) {
         return EmbeddedEtcd.start(settings, atHost, atPort).node();
     }

@@ -70,7 +70,9 @@ final class EtcdServer {
                 System::currentTimeMillis,
                 () -> node.local().latest().tokenUses());
         node.reportUses(tokens, settings.auth().tokenTtl());
-        AuthInterceptor auth = new AuthInterceptor(node, tokens, settings.auth().usesCertificateNames());
+        Optional<String> withoutUsers =
+                errorWithoutUsers(system.settings().config(), address.getHostString(), settings.moreListenAddresses());
+        AuthInterceptor auth = new AuthInterceptor(node, tokens, settings.auth().usesCertificateNames(), withoutUsers);
         int maxRequestBytes = settings.maxRequestBytes();
         GrpcMetrics calls = new GrpcMetrics();
         JournalWatch.of(Adapter.toClassic(system)).onWritten(node.counters()::journalWritten);
@@ -110,31 +112,25 @@ final class EtcdServer {
         }
         try {
             stopOnShutdown(system, builder.build().start(), negotiator);
-            node.caughtUp()
-                    .thenAcceptAsync(
-                            state -> exposureWarnings(
-                                            system.settings().config(),
-                                            address.getHostString(),
-                                            settings.moreListenAddresses(),
-                                            state.auth().isEnabled())
-                                    .forEach(system.log()::warn),
-                            executor);
-            return new ReplicaHaltDetector(system, node::queryStatus, node.caughtUp());
+            return new ReplicaHaltDetector(
+                    system, node::queryStatus, node.caughtUp().thenAccept(state -> {
+                        if (withoutUsers.isPresent() && !state.auth().isEnabled()) {
+                            throw new SettingsRefused(withoutUsers.get());
+                        }
+                    }));
         } catch (IOException e) {
             throw ServingNode.cannotListen("an etcd", address, e);
         }
     }
 
-    /** Returns a warning for each listen address at which other machines can use the store without authentication. */
-    static List<String> exposureWarnings(Config config, String host, List<Contact> more, boolean hasUsers) {
+    /** Returns the error that applies while the store has no users enabled, if only they would protect a listen address. */
+    static Optional<String> errorWithoutUsers(Config config, String host, List<Contact> more) {
         ServiceSettings service = new ServiceSettings(config, "uitto-etcd");
-        return hasUsers
-                ? List.of()
-                : Stream.concat(Stream.of(host), more.stream().map(Contact::host))
-                        .flatMap(each -> service.exposureWarning(each).stream())
-                        .distinct()
-                        .map(warning -> warning + " Or enable users, see samples/etcd/authentication.md.")
-                        .toList();
+        return Stream.concat(Stream.of(host), more.stream().map(Contact::host))
+                .flatMap(each -> service.openPortError(each).stream())
+                .findFirst()
+                .map(error ->
+                        error + " Or start on 127.0.0.1 and enable users first; see samples/etcd/authentication.md.");
     }
 
     /** Serves only the plain HTTP endpoints, without TLS, for probes and scrapes that have no client certificate. */

@@ -1,10 +1,12 @@
 package org.uitto.samples.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -15,17 +17,13 @@ import org.uitto.node.Contact;
 @Timeout(60)
 class EtcdServerTest {
     @Test
-    void warnsOfAnyOpenAddressUnlessUsersAreEnabled() {
-        Config config = ConfigFactory.parseString("uitto-etcd.tls.trusted-ca-file = \"\"");
+    void anyOpenAddressNeedsUsers() {
+        Config config = ConfigFactory.defaultReference();
         List<Contact> open = List.of(new Contact("0.0.0.0", 2379));
 
-        assertEquals(
-                1,
-                EtcdServer.exposureWarnings(config, "0.0.0.0", List.of(), false).size());
-        assertEquals(
-                1, EtcdServer.exposureWarnings(config, "127.0.0.1", open, false).size());
-        assertEquals(List.of(), EtcdServer.exposureWarnings(config, "127.0.0.1", List.of(), false));
-        assertEquals(List.of(), EtcdServer.exposureWarnings(config, "0.0.0.0", open, true));
+        assertTrue(EtcdServer.errorWithoutUsers(config, "0.0.0.0", List.of()).isPresent());
+        assertTrue(EtcdServer.errorWithoutUsers(config, "127.0.0.1", open).isPresent());
+        assertEquals(Optional.empty(), EtcdServer.errorWithoutUsers(config, "127.0.0.1", List.of()));
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.uitto.access.internal.ListeningHost;
 import org.uitto.laboratory.internal.Folders;
 import org.uitto.tools.server.LoopbackPorts;
 
@@ -145,7 +146,7 @@ public final class LocalCluster implements AutoCloseable {
                 resource("config/cluster.conf")
                         .replace(
                                 "include required(classpath(\"uitto.conf\"))",
-                                resource("uitto.conf") + "pekko.actor.provider = remote"));
+                                resource("uitto.conf") + "pekko.actor.provider = remote" + networkSettings()));
         Map<String, String> first = new LinkedHashMap<>(contacts);
         options.joining().forEach(first::remove);
         String points =
@@ -195,6 +196,15 @@ public final class LocalCluster implements AutoCloseable {
                 """;
         Files.writeString(
                 clientConfig(), client.formatted(points, options.placement().clientHost()));
+    }
+
+    /** Hosts beyond loopback are network namespaces, on a bridge that leads to no other machine. */
+    private String networkSettings() {
+        return new ListeningHost(options.placement().clientHost()).isOpenToOthers()
+                ? Stream.of("uitto.remoting", "uitto-web", "uitto-etcd", "uitto-redis")
+                        .map(port -> "\n" + port + ".trusted-network = on")
+                        .collect(Collectors.joining())
+                : "";
     }
 
     private static String resource(String name) throws IOException {

@@ -55,6 +55,7 @@ public final class EmbeddedRedis implements AutoCloseable {
                 .withFallback(port == 0 ? new ServiceSettings(settings, "uitto-redis").withoutOwnAddress() : settings)
                 .resolve();
         RedisSettings own = RedisSettings.of(all);
+        requireProtected(all, host);
         InetSocketAddress address = new InetSocketAddress(host, port == 0 ? LoopbackPorts.one() : port);
         String scheme = own.tls().isPresent() ? "rediss://" : "redis://";
         return new EmbeddedRedis(ServingNode.start(
@@ -64,16 +65,21 @@ public final class EmbeddedRedis implements AutoCloseable {
     /**
      * Serves the Redis protocol on a running node, at the address in its settings.
      *
-     * @throws SettingsRefused if the address is missing or cannot be bound
+     * @throws SettingsRefused if the address is missing, cannot be bound, or would be open to the network without authentication
      */
     public static void serve(ActorSystem<?> system) {
         Config settings = system.settings().config();
         ServingNode.requireKryoIds(settings, "redis");
         RedisSettings own = RedisSettings.of(settings);
         Contact address = new ServiceSettings(settings, "uitto-redis").ownAddress(6379);
-        RedisSettings.exposureWarning(settings, address.host())
-                .ifPresent(warning -> system.log().warn("{}", warning));
+        requireProtected(settings, address.host());
         RedisNode.start(system, own, new InetSocketAddress(address.host(), address.port()));
+    }
+
+    private static void requireProtected(Config settings, String host) {
+        new ServiceSettings(settings, "uitto-redis").openPortError(host).ifPresent(error -> {
+            throw new SettingsRefused(error);
+        });
     }
 
     /** Returns the client URL, such as {@code redis://127.0.0.1:6379}. */

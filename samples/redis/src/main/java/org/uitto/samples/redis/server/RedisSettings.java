@@ -129,11 +129,6 @@ public record RedisSettings(
         return builder.build();
     }
 
-    /** Returns a warning if other machines can reach {@code host} and clients need not authenticate. */
-    public static Optional<String> exposureWarning(Config settings, String host) {
-        return new ServiceSettings(settings, ROOT).exposureWarning(host);
-    }
-
     /** Raises the runtime's size limit so that it can replicate the largest request. */
     public Config withEventLimit(Config settings) {
         long bytes = Math.max(maxRequestBytes + MIB, settings.getBytes(EVENT_LIMIT));

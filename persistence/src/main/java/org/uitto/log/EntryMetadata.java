@@ -72,10 +72,10 @@ public final class EntryMetadata {
     /** In a snapshot, before protocol version 6: the removed fields that earlier releases would misread among the {@link #OMISSIONS}. */
     public static final int REMOVED_FIELDS = 30;
 
-    /** In a snapshot of a shared log, from protocol version 7: the ranges in which its parts have no events. */
+    /** In a snapshot: the ranges in which the group, or each part of a shared log, has no events. */
     public static final int EVENTLESS_RANGES = 35;
 
-    /** In a snapshot: the entries at which moves have filled the group, or have filled or vacated its parts. */
+    /** In a snapshot: the entries at which moves and splits have filled or vacated the group or its parts. */
     public static final int MOVE_BOUNDARIES = 39;
 
     /** The empty metadata. */

@@ -207,6 +207,11 @@ class SplitStreamsTest {
         putRound();
         EventOffset withoutHistory = new EventOffset(
                 current("a", 896, EventOffset.NONE).getFirst().offset().index(), 0);
+        joined(ClusterSharding.get(cluster.system("a"))
+                .entityRefFor(Purse.KEY, OWNERS.getFirst())
+                .<Long>ask(
+                        replyTo -> new Purse.Put(1, replyTo),
+                        TIMEOUT)); // The reader cannot know that it needs none of these.
         joined(EntitySplitting.of(cluster.system("a")).split(Purse.KEY, 512, TIMEOUT));
         putRound();
         EventOffset stored = current("a", 896, withoutHistory).getFirst().offset();

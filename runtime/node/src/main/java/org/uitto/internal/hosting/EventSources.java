@@ -24,6 +24,7 @@ import org.uitto.replicated.internal.events.EventPageSource;
 import org.uitto.replicated.internal.events.EventRetention;
 import org.uitto.replicated.internal.events.LocalFirstEventPages;
 import org.uitto.replicated.internal.events.LocalFirstEventPages.PagesSetup;
+import org.uitto.replicated.internal.protocol.EventPageWithSender;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.proxy.KnownAddresses;
 import org.uitto.role.internal.EventHistoryLossCheck;
@@ -132,11 +133,12 @@ final class EventSources {
         RemoteReplicas replicas = new RemoteReplicas(environment, group, contactsOf.apply(group), Optional.empty());
         return Optional.of(new EventHistoryLossCheck(
                 group,
-                (contact, index) -> PatientAsk.ask(
-                        system,
-                        replicas.selection(ReplicaAddress.withoutStart(contact)),
-                        replyTo -> new ReplicaInput.GetEvents(index, replyTo),
-                        REPLICA_ASK_TIMEOUT),
+                (contact, index) -> PatientAsk.<Object>ask(
+                                system,
+                                replicas.selection(ReplicaAddress.withoutStart(contact)),
+                                replyTo -> new ReplicaInput.GetEvents(index, replyTo.narrow()),
+                                REPLICA_ASK_TIMEOUT)
+                        .thenApply(reply -> EventPageWithSender.of(reply).page()),
                 () -> settings.events()
                         .keep()
                         .map(keep -> environment.clock().millis() - keep.toMillis())
@@ -152,11 +154,11 @@ final class EventSources {
         } else if (replica == null) {
             return CompletableFuture.failedFuture(new IllegalStateException("This node runs no replica of " + group));
         }
-        return CompletionStageConverter.direct(AskPattern.<ReplicaInput, EventPage>ask(
+        return CompletionStageConverter.direct(AskPattern.<ReplicaInput, Object>ask(
                         replica,
-                        replyTo -> new ReplicaInput.GetEvents(index, replyTo),
+                        replyTo -> new ReplicaInput.GetEvents(index, replyTo.narrow()),
                         REPLICA_ASK_TIMEOUT,
                         system.scheduler()))
-                .thenApply(Optional::of);
+                .thenApply(reply -> Optional.of(EventPageWithSender.of(reply).page()));
     }
 }

@@ -101,14 +101,17 @@ public record EntityEnvelopes(EntityTypeKey<?> key, String firstGroup, int confi
 
     @Override
     public MoveRole moveRoleOf(Object content) {
-        if (content instanceof EntityEvent.ChunkCopied) {
-            return MoveRole.COPY;
-        } else if (content instanceof EntityEvent.SlicesMoved) {
-            return MoveRole.CUT;
-        }
-        return content instanceof EntityEvent.SplitUpdated || content instanceof EntityEvent.SlicesReleased
-                ? MoveRole.BOOKKEEPING
-                : MoveRole.NONE;
+        return switch (content) {
+            case EntityEvent.ChunkCopied _ -> MoveRole.COPY;
+            case EntityEvent.SlicesMoved _ -> MoveRole.CUT;
+            case EntityEvent.SplitUpdated _,
+                    EntityEvent.SlicesReleased _,
+                    EntityEvent.TimersSet _,
+                    EntityEvent.Stashed _,
+                    EntityEvent.Unstashed _,
+                    EntityEvent.Remembered _ -> MoveRole.BOOKKEEPING;
+            case Object _ -> MoveRole.NONE;
+        };
     }
 
     private static @Nullable StashChange stashChangeOf(EntityEvent event) {

@@ -23,6 +23,7 @@ import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.history.EventPage;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.protocol.EventPageWithSender;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
 
 /**
@@ -48,8 +49,9 @@ final class EntityEventIndex extends AbstractBehavior<EntityEventIndex.Input> {
     /** Deletes all copies of events. */
     record Clear() implements Input {}
 
+    /** @param reply null after a timeout */
     private record Fetched(
-            long index, long generation, @Nullable EventPage page) implements Input {}
+            long index, long generation, @Nullable Object reply) implements Input {}
 
     private final ActorRef<EventFeed.Input> feed;
     private final EntityEventCache cache;
@@ -97,31 +99,43 @@ final class EntityEventIndex extends AbstractBehavior<EntityEventIndex.Input> {
     }
 
     private Behavior<Input> onRead(Read request) {
-        cache.find(request.entityId(), request.firstIndex())
-                .ifPresentOrElse(
-                        page -> feed.tell(new EventFeed.Filtered(request.reader(), page)),
-                        () -> waiting.computeIfAbsent(request.firstIndex(), this::fetch)
-                                .add(request));
-        return this;
+        try {
+            cache.find(request.entityId(), request.firstIndex())
+                    .ifPresentOrElse(
+                            page -> feed.tell(new EventFeed.Filtered(request.reader(), page)),
+                            () -> waiting.computeIfAbsent(request.firstIndex(), this::fetch)
+                                    .add(request));
+            return this;
+        } catch (RuntimeException e) {
+            return fail(List.of(request), e);
+        }
     }
 
     private List<Read> fetch(long index) {
         long current = generation;
-        CompletionStage<EventPage> reply = AskPattern.ask(
+        CompletionStage<Object> reply = AskPattern.ask(
                 feed,
-                replyTo -> new EventFeed.ReadRequest(new GetEvents(index, replyTo)),
+                replyTo -> new EventFeed.ReadRequest(new GetEvents(index, replyTo.narrow())),
                 FETCH_TIMEOUT,
                 getContext().getSystem().scheduler());
         getContext().pipeToSelf(CompletionStageConverter.direct(reply), (page, _) -> new Fetched(index, current, page));
         return new ArrayList<>();
     }
 
-    private Behavior<Input> onFetched(Fetched fetched) throws CodecException {
+    private Behavior<Input> onFetched(Fetched fetched) {
         List<Read> requests = Objects.requireNonNull(waiting.remove(fetched.index()));
-        EventPage page = fetched.page();
-        if (page == null) {
+        try {
+            if (fetched.reply() != null) {
+                serve(requests, fetched, EventPageWithSender.of(fetched.reply()).page());
+            }
             return this;
-        } else if (fetched.generation() == generation) {
+        } catch (CodecException | RuntimeException e) {
+            return fail(requests, e);
+        }
+    }
+
+    private void serve(List<Read> requests, Fetched fetched, EventPage page) throws CodecException {
+        if (fetched.generation() == generation) {
             cache.offer(fetched.index(), page);
         }
         for (Read request : requests) {
@@ -129,7 +143,12 @@ final class EntityEventIndex extends AbstractBehavior<EntityEventIndex.Input> {
             feed.tell(new EventFeed.Filtered(
                     request.reader(), cached.isPresent() ? cached.get() : cache.filter(request.entityId(), page)));
         }
-        return this;
+    }
+
+    /** Also deletes the copies, which the failure may have left incomplete. */
+    private Behavior<Input> fail(List<Read> requests, Exception cause) {
+        requests.forEach(request -> feed.tell(new EventFeed.Failed(request.reader(), cause)));
+        return clear();
     }
 
     private Behavior<Input> clear() {

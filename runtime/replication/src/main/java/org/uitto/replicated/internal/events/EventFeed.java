@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -21,14 +22,19 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.pattern.StatusReply;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.history.EventPage;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.MessageRoom;
 import org.uitto.kryo.internal.release.VersionExchange;
 import org.uitto.log.EntryBatch;
+import org.uitto.logging.internal.RateLimitedLogger;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
@@ -49,7 +55,7 @@ import org.uitto.role.internal.RaftInput.GetEntries;
 /**
  * Serves the committed events of one replica: from the log while it has them, and otherwise from the
  * {@link EventHistory}. Readers pull page by page, so a slow reader costs nothing. A request at the end of the log is
- * held until new events arrive (long polling).
+ * held until new events arrive (long polling). A failure in serving a request goes to its reader, and does not stop this actor.
  */
 public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
     /**
@@ -122,6 +128,9 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
     /** The reply of the {@link EntityEventIndex} to a reader. */
     record Filtered(Reader reader, EventPage page) implements Input {}
 
+    /** The {@link EntityEventIndex} cannot serve a reader. */
+    record Failed(Reader reader, Throwable cause) implements Input {}
+
     /** Completes {@code done} when all events up to {@code index} are retained, so that the log can be compacted. */
     public record AwaitRetained(long index, CompletableFuture<Void> done) implements Input {}
 
@@ -146,6 +155,8 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
     private final TimerScheduler<Input> timers;
     private final ActorRef<Entries> entries;
     private final HistoryPurge purge;
+    private final InferredPages inferred;
+    private final Logger failureLog;
     private Optional<EventHistory> history = Optional.empty();
     private Optional<ActorRef<EntityEventIndex.Input>> entityIndex = Optional.empty();
 
@@ -167,6 +178,8 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
         this.messages = LargeMessages.get(context.getSystem());
         this.entries = context.messageAdapter(Entries.class, LogEntries::new);
         this.timers = timers;
+        this.inferred = new InferredPages(setup.eventless(), setup.moves(), codec);
+        this.failureLog = RateLimitedLogger.of(context.getSystem()).on(LoggerFactory.getLogger(EventFeed.class));
         this.purge =
                 new HistoryPurge(context.getSystem(), codec, setup.retention().isOn(), setup.sharedLog());
         if (setup.retention().isOn()) {
@@ -201,6 +214,10 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
                     reply(filtered.reader(), filtered.page());
                     return this;
                 })
+                .onMessage(Failed.class, failed -> {
+                    fail(failed.reader(), failed.cause());
+                    return this;
+                })
                 .onMessage(LogEntries.class, this::onLog)
                 .onMessage(AwaitRetained.class, this::onAwaitRetained)
                 .onMessage(HistoryTask.class, message -> {
@@ -231,9 +248,11 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
                 request.part(),
                 Math.max(firstIndex, nextIndex));
         // The index has only the events that the history retains.
-        return request.entityId().isEmpty() || !sharedLog().retains(request.part())
-                ? onRequest(reader)
-                : onEntityRequest(reader, InPart.keyOf(request.part(), request.entityId()));
+        if (request.entityId().isEmpty() || !sharedLog().retains(request.part())) {
+            return onRequest(reader);
+        }
+        serve(reader, () -> onEntityRequest(reader, InPart.keyOf(request.part(), request.entityId())));
+        return this;
     }
 
     private boolean isOfIdlePart(Reader reader) {
@@ -242,8 +261,8 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
     }
 
     private Behavior<Input> onIdlePartsDue() {
-        ofIdleParts.forEach(reader -> reply(
-                reader, new EventPage(reader.firstIndex(), applied.lastIndex(), 0, ByteString.emptyByteString())));
+        ofIdleParts.forEach(
+                reader -> reply(reader, InferredPages.withoutEvents(reader.firstIndex(), applied.lastIndex())));
         ofIdleParts.clear();
         return this;
     }
@@ -289,54 +308,64 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
         });
     }
 
-    private Behavior<Input> onRequest(Reader request) {
-        Optional<EventPage> ofMove = pageOfMove(request);
-        if (request.firstIndex() > applied.lastIndex()) {
-            waiting.add(request);
+    private Behavior<Input> onRequest(Reader reader) {
+        serve(reader, () -> read(reader));
+        return this;
+    }
+
+    private void read(Reader reader) {
+        Optional<EventPage> ofMove = inferred.ofMove(reader.part(), reader.firstIndex(), applied.lastIndex());
+        if (reader.firstIndex() > applied.lastIndex()) {
+            waiting.add(reader);
             scheduleTick();
         } else if (ofMove.isPresent()) {
-            reply(request, ofMove.get());
-        } else if (isOfIdlePart(request)) {
-            ofIdleParts.add(request);
+            reply(reader, ofMove.get());
+        } else if (isOfIdlePart(reader)) {
+            ofIdleParts.add(reader);
             if (!timers.isTimerActive(Tick.IDLE_PARTS)) {
                 timers.startSingleTimer(Tick.IDLE_PARTS, IDLE_PART_DELAY);
             }
         } else {
-            readLog(request.firstIndex(), page -> {
-                if (page.firstIndex() > request.firstIndex() && history.isPresent()) {
-                    history.get()
-                            .find(
-                                    request.firstIndex(),
-                                    retained -> reply(
-                                            request,
-                                            retained.filter(found -> found.firstIndex() < page.firstIndex())
-                                                    .map(found -> part(found, request.firstIndex()))
-                                                    .filter(found -> !hasDiscarded(request, found))
-                                                    .orElse(page)));
-                } else {
-                    reply(request, page);
-                }
-            });
+            readLog(reader.firstIndex(), page -> onLogPage(reader, page), step -> serve(reader, step));
         }
-        return this;
     }
 
-    /** Returns the page that takes a reader over the copy or the cut of a move, which the log may no longer have. */
-    private Optional<EventPage> pageOfMove(Reader reader) {
-        String name = Objects.requireNonNullElse(reader.part(), MoveBoundaries.WHOLE_GROUP);
-        long first = reader.firstIndex();
-        long endOfCopy = Math.min(setup.moves().endOfCopy(name), applied.lastIndex());
-        if (first <= endOfCopy) {
-            return Optional.of(new EventPage(first, endOfCopy, 0, ByteString.emptyByteString()));
+    private void onLogPage(Reader reader, EventPage page) {
+        if (page.firstIndex() <= reader.firstIndex() || history.isEmpty()) {
+            reply(reader, page);
+            return;
         }
-        return setup.moves()
-                .nextCut(name, first)
-                .filter(cut -> cut.index() <= applied.lastIndex())
-                .map(cut -> EventPageCodec.filled(
-                        new EventPage(first, cut.index(), 0, ByteString.emptyByteString()),
-                        List.of(new EntityEventFile.StoredCommand(cut.index(), 0, ClassShapes.NONE, cut.event())),
-                        codec,
-                        Integer.MAX_VALUE));
+        history.get()
+                .find(
+                        reader.firstIndex(),
+                        retained -> serve(
+                                reader,
+                                () -> reply(
+                                        reader,
+                                        retained.filter(found -> found.firstIndex() < page.firstIndex())
+                                                .map(found -> part(found, reader.firstIndex()))
+                                                .filter(found -> !hasDiscarded(reader, found))
+                                                .orElse(page))));
+    }
+
+    /** Runs a step of serving {@code reader}, which alone is affected if it throws. */
+    private void serve(Reader reader, Runnable step) {
+        try {
+            step.run();
+        } catch (Throwable e) {
+            fail(reader, e);
+        }
+    }
+
+    private void fail(Reader reader, Throwable thrown) {
+        Throwable cause = ApplicationExceptionPolicy.contain(thrown);
+        failureLog.warn(
+                "Cannot serve a reader of the events of {} from log index {}. It tries the other replicas.",
+                setup.retention().persistenceId(),
+                reader.firstIndex(),
+                cause);
+        String reason = ApplicationExceptionPolicy.describe(cause);
+        reader.request().replyTo().unsafeUpcast().tell(StatusReply.error(reason));
     }
 
     /** Returns whether a retained page lacks events of a part that retains none. Its reader then learns of the whole gap at once. */
@@ -348,10 +377,23 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
                         > reader.firstIndex();
     }
 
+    private void reply(Reader reader, EventPage page) {
+        serve(reader, () -> send(reader, purge.visible(acrossGap(reader, page))));
+    }
+
+    /** Replaces a page that starts too late for a stream, if the stream has missed nothing. Backups and checks of the history see the gap. */
+    private EventPage acrossGap(Reader reader, EventPage page) {
+        return page.firstIndex() > reader.firstIndex()
+                        && setup.sharedLog() == null
+                        && reader.request().wantsOrigin()
+                ? inferred.ofOwnLog(reader.firstIndex(), applied.lastIndex()).orElse(page)
+                : page;
+    }
+
     /** Uses chunking, because a single event may be larger than a message. */
-    private void reply(Reader reader, EventPage unfiltered) {
+    private void send(Reader reader, EventPage visible) {
         GetEvents request = reader.request();
-        EventPage page = purge.visible(unfiltered);
+        EventPage page = visible;
         if (reader.part() != null) {
             page = PartPages.select(page, reader.part(), reader.firstIndex(), codec);
             page = page.firstIndex() <= reader.firstIndex()
@@ -378,16 +420,19 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
     /**
      * Passes {@code reader} a page of applied entries that starts at {@code index}, or at the first entry that the log
      * still has.
+     *
+     * @param steps runs the steps that follow a reply of Raft
      */
-    private void readLog(long index, Consumer<EventPage> reader) {
+    private void readLog(long index, Consumer<EventPage> reader, Executor steps) {
         if (index > applied.lastIndex()) {
             reader.accept(EventPage.empty(index));
             return;
         }
-        pendingReads.add(result -> {
+        setup.raft().tell(new GetEntries(index, applied.lastIndex(), pageBytes, entries));
+        pendingReads.add(result -> steps.execute(() -> {
             long readable = firstReadable(result);
             if (readable > result.firstIndex()) {
-                readLog(readable, reader);
+                readLog(readable, reader, steps);
                 return;
             }
             try {
@@ -395,16 +440,16 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
                         result.firstIndex(), result.batches(), applied.schemas(), codec, pageBytes));
             } catch (CodecException e) {
                 throw new IllegalStateException(
-                        "Cannot deserialize the events in the committed log entries " + result.batches(), e);
+                        "Cannot deserialize the events in the committed log entries from index " + result.firstIndex(),
+                        e);
             }
-        });
-        setup.raft().tell(new GetEntries(index, applied.lastIndex(), pageBytes, entries));
+        }));
     }
 
     /** Like {@link #readLog}, with only the events that are retained. */
     private void readRetained(long index, Consumer<EventPage> reader) {
         if (setup.sharedLog() == null) {
-            readLog(index, reader);
+            readLog(index, reader, Runnable::run);
         } else {
             readRetained(index, applied.lastIndex(), new RetainedPartPage(sharedLog()::retains, codec), reader);
         }
@@ -412,13 +457,18 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
 
     /** Joins pages, because each has a remainder of the parts that retain nothing. */
     private void readRetained(long index, long lastIndex, RetainedPartPage retained, Consumer<EventPage> reader) {
-        readLog(index, page -> {
-            if (retained.add(page) && retained.lastIndex() < lastIndex && retained.lengthBytes() < pageBytes / 4) {
-                readRetained(retained.lastIndex() + 1, lastIndex, retained, reader);
-            } else {
-                reader.accept(retained.build());
-            }
-        });
+        readLog(
+                index,
+                page -> {
+                    if (retained.add(page)
+                            && retained.lastIndex() < lastIndex
+                            && retained.lengthBytes() < pageBytes / 4) {
+                        readRetained(retained.lastIndex() + 1, lastIndex, retained, reader);
+                    } else {
+                        reader.accept(retained.build());
+                    }
+                },
+                Runnable::run);
     }
 
     private EventPage part(EventPage retained, long firstIndex) {

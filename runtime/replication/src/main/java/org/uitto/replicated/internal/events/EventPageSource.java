@@ -12,7 +12,7 @@ public interface EventPageSource {
      * Reads the page that starts at {@code index}.
      *
      * @return an empty page if nothing was committed there for a while; a page that starts later if no replica has the
-     *     older events; fails if no replica replies
+     *     older events; fails if no replica replies, or if those that may have the page fail to build it
      */
     CompletionStage<EventPage> from(long index);
 

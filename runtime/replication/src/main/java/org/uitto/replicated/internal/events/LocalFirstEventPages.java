@@ -19,6 +19,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.pattern.Patterns;
 import org.jspecify.annotations.Nullable;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.history.EventPage;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.internal.release.VersionExchange;
@@ -30,6 +31,7 @@ import org.uitto.platform.Platform;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.protocol.EventPageSenderInfo;
 import org.uitto.replicated.internal.protocol.EventPageWithSender;
+import org.uitto.replicated.internal.protocol.EventPageWithSender.ReplicaFailedException;
 import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
 import org.uitto.replicated.internal.protocol.ProxyInput.ReadIndexReply;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
@@ -158,6 +160,7 @@ public final class LocalFirstEventPages implements EventPageSource {
         private final long deadline;
         private final Iterator<String> remaining;
         private final List<String> missingReplies = new ArrayList<>();
+        private final List<String> errors = new ArrayList<>();
         private Optional<EventPage> oldest = Optional.empty();
 
         Round(long index, long deadline) {
@@ -174,7 +177,11 @@ public final class LocalFirstEventPages implements EventPageSource {
             Optional<CrossCheck> crossCheck = isAtEnd ? crossCheck(contact, index) : Optional.empty();
             return ask(contact, index)
                     .<CompletionStage<EventPage>>handle((reply, failure) -> {
-                        if (failure != null || !history.accepts(contact, reply.origin())) {
+                        if (failure != null
+                                && StageFailures.causeOf(failure) instanceof ReplicaFailedException failed) {
+                            errors.add(contact + ": " + failed.getMessage());
+                            return next();
+                        } else if (failure != null || !history.accepts(contact, reply.origin())) {
                             if (failure != null || !reply.origin().isCurrent()) {
                                 missingReplies.add(contact);
                             }
@@ -216,7 +223,12 @@ public final class LocalFirstEventPages implements EventPageSource {
 
         private CompletionStage<EventPage> finish() {
             preferred = Optional.empty();
-            if (oldest.isPresent() && missingReplies.isEmpty()) {
+            if (!errors.isEmpty() && (missingReplies.isEmpty() || isExpired(deadline))) {
+                // A replica that has failed may have the events, so a later page of another one shows no gap.
+                return CompletableFuture.failedFuture(new IllegalStateException("No replica of " + setup.group()
+                        + " can serve the events from log index " + index + ". See the logs of these nodes, and read"
+                        + " again from the last offset: " + errors));
+            } else if (oldest.isPresent() && missingReplies.isEmpty()) {
                 return CompletableFuture.completedFuture(oldest.get());
             } else if (oldest.isEmpty() && switchHistory(true)) {
                 return CompletableFuture.completedFuture(EventPage.empty(index));

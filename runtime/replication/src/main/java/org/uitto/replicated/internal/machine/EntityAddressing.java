@@ -136,7 +136,7 @@ public interface EntityAddressing {
         }
     }
 
-    /** The meaning of an event of a move or a split for the readers of events. */
+    /** The meaning of an internal event, such as that of a move or a split, for the readers of events. */
     enum MoveRole {
         NONE,
         /** It adds entities to the new group of a move, which has had no other event. */

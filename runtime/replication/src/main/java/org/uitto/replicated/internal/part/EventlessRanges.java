@@ -9,13 +9,19 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The ranges of a shared log in which a part is known to have no event. Its readers skip them, so an offset stays valid while only the events of other
- * parts expire. For each part, it has the range since the last event, and the earlier ones that are longer than all that follow. Thread-safe.
+ * The ranges of a log in which a part, or {@link #OWN_LOG}, is known to have no event. Its readers skip them, so an offset stays valid while only other
+ * entries expire. For each part, it has the range since the last event, and the earlier ones that are longer than all that follow. Thread-safe.
  *
  * <p>Layout: the index up to which nothing is known. Then for each part its name, the index of its last event, the number of ranges, and the bounds of each.
  * Numbers are varints.
  */
 public final class EventlessRanges {
+    /**
+     * The name for the events and the cuts of a group that is not a shared log. It differs from {@link MoveBoundaries#WHOLE_GROUP}, because Uitto
+     * 0.8 would serve a cut of that name as a corrupt page.
+     */
+    public static final String OWN_LOG = "/";
+
     private static final int MAX_RANGES = 16;
 
     /** The entries between two events. */

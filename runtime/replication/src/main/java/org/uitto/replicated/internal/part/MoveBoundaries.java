@@ -2,32 +2,34 @@ package org.uitto.replicated.internal.part;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The places in a log at which moves have filled or vacated a group or a part. A reader that has missed no event passes
+ * The places in a log at which moves and splits have filled or vacated a group or a part. A reader that has missed no event passes
  * them, even if the log no longer has these entries. Thread-safe.
  *
  * <p>Layout: the number of copies, and for each its name and its end. Then for each cut its name, its two indexes, and
  * its event after the length. Numbers are varints.
  */
 public final class MoveBoundaries {
-    /** The name for a group that is not a shared log. */
+    /** The name for the copy into a group that is not a shared log. */
     public static final String WHOLE_GROUP = "";
 
     /**
-     * The entry with which a move has taken the entities from a part.
+     * The entry with which a move or a split has taken entities from a part, or from {@link EventlessRanges#OWN_LOG}.
      *
      * @param lastEventIndex the part has no event between this index and the cut
-     * @param event the serialized event, which leads a reader to the new group
+     * @param event the serialized event, which leads a reader to the new group, followed by its schemas
      */
     public record Cut(long lastEventIndex, long index, ByteString event) {}
 
     private final Map<String, Long> copyEnds = new TreeMap<>();
-    private final Map<String, Cut> cuts = new TreeMap<>();
+    private final Map<String, List<Cut>> cuts = new TreeMap<>();
 
     /** Records an entry of the copy with which a move fills a group or a part. */
     public synchronized void onCopy(String name, long index) {
@@ -35,7 +37,7 @@ public final class MoveBoundaries {
     }
 
     public synchronized void onCut(String part, Cut cut) {
-        cuts.put(part, cut);
+        cuts.computeIfAbsent(part, _ -> new ArrayList<>()).add(cut);
     }
 
     /** Returns the last entry of the copy that has filled a group or a part, up to which it has no event; else 0. */
@@ -43,9 +45,11 @@ public final class MoveBoundaries {
         return copyEnds.getOrDefault(name, 0L);
     }
 
-    /** Returns the cut of a part, if that is its first event from {@code index} on. */
+    /** Returns a cut of a part, if that is its first event from {@code index} on. */
     public synchronized Optional<Cut> nextCut(String part, long index) {
-        return Optional.ofNullable(cuts.get(part)).filter(cut -> cut.lastEventIndex() < index && index <= cut.index());
+        return cuts.getOrDefault(part, List.of()).stream()
+                .filter(cut -> cut.lastEventIndex() < index && index <= cut.index())
+                .findFirst();
     }
 
     /** Returns no bytes if there has been no move. */
@@ -59,13 +63,13 @@ public final class MoveBoundaries {
             output.writeString(name);
             output.writeVarLong(index, true);
         });
-        cuts.forEach((name, cut) -> {
+        cuts.forEach((name, ofPart) -> ofPart.forEach(cut -> {
             output.writeString(name);
             output.writeVarLong(cut.lastEventIndex(), true);
             output.writeVarLong(cut.index(), true);
             output.writeVarInt(cut.event().length(), true);
             output.writeBytes(cut.event().toArray());
-        });
+        }));
         return output.toBytes();
     }
 
@@ -78,7 +82,7 @@ public final class MoveBoundaries {
             copyEnds.put(input.readString(), input.readVarLong(true));
         }
         while (!input.end()) {
-            cuts.put(
+            onCut(
                     input.readString(),
                     new Cut(
                             input.readVarLong(true),

@@ -1,6 +1,7 @@
 package org.uitto.replicated.internal.protocol;
 
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.apache.pekko.pattern.StatusReply;
 import org.apache.pekko.util.ByteString;
 import org.uitto.history.EventPage;
 
@@ -16,10 +17,26 @@ public record EventPageWithSender(EventPage page, EventPageSenderInfo origin, lo
         this(page, origin, 0, ByteString.emptyByteString());
     }
 
-    /** Converts a reply, which is a plain page if the replica is of Uitto 0.2. */
+    /**
+     * Converts a reply, which is a plain page if the request or the replica is as in Uitto 0.2.
+     *
+     * @throws ReplicaFailedException if the reply is an error
+     */
     public static EventPageWithSender of(Object reply) {
+        if (reply instanceof StatusReply<?> error) {
+            throw new ReplicaFailedException(String.valueOf(error.getError().getMessage()));
+        }
         return reply instanceof EventPageWithSender sourced
                 ? sourced
                 : new EventPageWithSender((EventPage) reply, EventPageSenderInfo.UNKNOWN);
+    }
+
+    /** A replica has failed to build the requested page. The message is its reason. */
+    public static final class ReplicaFailedException extends IllegalStateException {
+        private static final long serialVersionUID = 1;
+
+        ReplicaFailedException(String reason) {
+            super(reason);
+        }
     }
 }

@@ -284,7 +284,8 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
 
     /**
      * Requests committed events. The reply is a page of events as soon as there are any; a page that starts later if
-     * this replica has nothing older; or an empty page if nothing is committed for a while.
+     * this replica has nothing older; an empty page if nothing is committed for a while; or a {@code StatusReply} with an
+     * error, which {@link EventPageWithSender#of} throws.
      *
      * @param firstIndex the first log index to read
      * @param wantsOrigin whether {@code replyTo} also accepts a {@link EventPageWithSender}

@@ -268,7 +268,7 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
         return reader.entityOf(events, writtenAs, own);
     }
 
-    /** Returns where the parts of a shared log have no events. Any thread may use the result. */
+    /** Returns where the group, or each part of a shared log, has no events. Any thread may use the result. */
     public EventlessRanges eventless() {
         return eventless;
     }
@@ -402,19 +402,20 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
         return lastChangedSlice;
     }
 
-    /** @param part null unless this is a shared log */
+    /** @param part null if the event is not in a part of a shared log */
     private void recordForReaders(@Nullable String part, Object content) throws CodecException {
         EntityAddressing.MoveRole role = entities.moveRoleOf(content);
         if (role == EntityAddressing.MoveRole.COPY) {
             moves.onCopy(part == null ? MoveBoundaries.WHOLE_GROUP : part, index);
-        } else if (part != null && role != EntityAddressing.MoveRole.BOOKKEEPING && !(content instanceof RowsChanged)) {
+        } else if (role != EntityAddressing.MoveRole.BOOKKEEPING && !(content instanceof RowsChanged)) {
+            String name = part == null ? EventlessRanges.OWN_LOG : part;
             if (role == EntityAddressing.MoveRole.CUT) {
-                byte[] event = codec.copy().write(List.of(new InPart(part, content)));
+                byte[] event = codec.copy().write(List.of(part == null ? content : new InPart(part, content)));
                 moves.onCut(
-                        part,
-                        new MoveBoundaries.Cut(eventless.lastIndexOf(part), index, ByteString.fromArrayUnsafe(event)));
+                        name,
+                        new MoveBoundaries.Cut(eventless.lastIndexOf(name), index, ByteString.fromArrayUnsafe(event)));
             }
-            eventless.onEvent(part, index); // Readers get no changes of rows.
+            eventless.onEvent(name, index); // Readers get no changes of rows.
         }
     }
 

@@ -382,7 +382,7 @@ public final class Snapshotter implements SnapshotControl {
 
     private void confirm(ActorRef<SnapshotOutcome> replyTo, SnapshotOutcome.Result result) {
         SnapshotOutcome outcome = outcome(result, Optional.empty());
-        var unused = whenDurable.thenRun(() -> replyTo.tell(outcome));
+        var _ = whenDurable.thenRun(() -> replyTo.tell(outcome));
     }
 
     private void failRequest(String reason) {
@@ -408,7 +408,7 @@ public final class Snapshotter implements SnapshotControl {
         Consumer<SnapshotCodec.Content> writeTask = writeTask(draft);
         // Starts only when the log can be compacted: a reader of the log may need the very thread that would block
         // here.
-        var unused = whenCompactable
+        var _ = whenCompactable
                 .apply(inProgressIndex)
                 .thenAcceptBothAsync(
                         applied.version().content(folders),
@@ -443,10 +443,8 @@ public final class Snapshotter implements SnapshotControl {
         long origin = applied.origin();
         long index = applied.index();
         StateVersion<?> version = applied.version();
-        EntryMetadata withRanges = applied.parts() != null
-                ? otherMetadata.with(
-                        EntryMetadata.EVENTLESS_RANGES, applied.eventless().toBytes())
-                : otherMetadata;
+        EntryMetadata withRanges = otherMetadata.with(
+                EntryMetadata.EVENTLESS_RANGES, applied.eventless().toBytes());
         EntryMetadata withMoves = SnapshotCodec.with(
                 withRanges, EntryMetadata.MOVE_BOUNDARIES, applied.moves().toBytes());
         return content -> {

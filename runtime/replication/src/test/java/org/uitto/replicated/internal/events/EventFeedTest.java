@@ -2,6 +2,7 @@ package org.uitto.replicated.internal.events;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.esotericsoftware.kryo.io.Output;
@@ -36,8 +37,12 @@ import org.uitto.replicated.internal.events.EventFeed.AwaitRetained;
 import org.uitto.replicated.internal.events.EventFeed.FeedSetup;
 import org.uitto.replicated.internal.events.EventFeed.ReadRequest;
 import org.uitto.replicated.internal.protocol.EventPageSenderInfo;
+import org.uitto.replicated.internal.protocol.EventPageWithSender;
+import org.uitto.replicated.internal.protocol.EventPageWithSender.ReplicaFailedException;
 import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
+import org.uitto.replicated.internal.protocol.ReplicaInput.GetEntityEvents;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetEvents;
+import org.uitto.replicated.internal.protocol.VersionRequest;
 import org.uitto.replicated.internal.session.CommandEntry;
 import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
@@ -54,6 +59,7 @@ class EventFeedTest {
 
     private final ValueCodec codec = new ValueCodec(KIT.system());
     private volatile long baseIndex;
+    private volatile long corruptIndex;
 
     @AfterAll
     static void end() {
@@ -69,6 +75,9 @@ class EventFeedTest {
         for (long index = first; index <= last; index++) {
             if (index % 10 == 0) {
                 payloads.add(EntryKind.NO_OP, new byte[0]);
+                continue;
+            } else if (index == corruptIndex) {
+                payloads.add(EntryKind.EVENTS, new byte[] {-1});
                 continue;
             }
             Output output = new Output(64, -1);
@@ -154,6 +163,27 @@ class EventFeedTest {
         CompletableFuture<Void> kept = new CompletableFuture<>();
         feed.tell(new AwaitRetained(index, kept));
         kept.get(1, TimeUnit.MINUTES);
+    }
+
+    @Test
+    void aFailureInServingAReaderGoesToThatReaderAlone() {
+        corruptIndex = 2;
+        ActorRef<EventFeed.Input> feed =
+                spawnFeed(new EventRetention(false, Optional.empty(), "corrupt", Optional.empty()));
+        feed.tell(new Applied(1, 2, 40, Map.of()));
+        TestProbe<Object> reader = KIT.createTestProbe();
+
+        for (EventFeed.Input request : List.of(
+                new ReadRequest(new GetEvents(1, reader.getRef().narrow())),
+                new ReadRequest(new GetEvents(-1, reader.getRef().narrow())),
+                new EventFeed.EntityReadRequest(
+                        new GetEntityEvents(1, "anna", reader.getRef().narrow(), VersionRequest.NONE)))) {
+            feed.tell(request);
+            Object reply = reader.receiveMessage();
+
+            assertThrows(ReplicaFailedException.class, () -> EventPageWithSender.of(reply));
+            assertEquals(events(3, 40), read(feed, 3, 40));
+        }
     }
 
     @Test

@@ -1,6 +1,7 @@
 package org.uitto.replicated.internal.events;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.pattern.StatusReply;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -88,6 +90,25 @@ class LocalFirstEventPagesTest {
             next = page.lastIndex() + 1;
         }
         return sources;
+    }
+
+    @Test
+    void passesAFailingReplicaAndReportsItsReasonInsteadOfAGap() throws Exception {
+        contacts.addAll(List.of("failing", "compacted"));
+        kit.spawn(
+                Behaviors.<ReplicaInput>receiveMessage(message -> {
+                    ((GetEvents) message).replyTo().unsafeUpcast().tell(StatusReply.error("a corrupt page"));
+                    return Behaviors.same();
+                }),
+                "failing");
+        replica("compacted", 11, 20);
+
+        assertEquals(List.of("compacted"), read(11, 20));
+        Throwable failure = assertThrows(ExecutionException.class, () -> joined(pages.from(1)))
+                .getCause();
+
+        assertInstanceOf(IllegalStateException.class, failure);
+        assertTrue(failure.toString().contains("failing: a corrupt page"), failure::toString);
     }
 
     @Test

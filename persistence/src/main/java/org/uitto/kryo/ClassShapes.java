@@ -86,6 +86,11 @@ public final class ClassShapes {
                 .findFirst();
     }
 
+    /** Returns whether the data has a Pekko {@code ByteString} whose class the application has not registered. */
+    public boolean hasByteString() {
+        return find(ByteStringSerializer.ID) != null;
+    }
+
     int count() {
         return byId.length;
     }

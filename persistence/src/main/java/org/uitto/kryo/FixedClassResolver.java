@@ -8,6 +8,7 @@ import com.esotericsoftware.kryo.io.Output;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
@@ -116,7 +117,9 @@ final class FixedClassResolver implements ClassResolver {
     }
 
     private @Nullable Registration find(Class<?> type) {
-        RegisteredType registered = table.find(type);
+        // Not in the table, where it would change the schemas of the classes that have such a field.
+        boolean isByteString = ByteString.class.isAssignableFrom(type) && table.of(type) == null;
+        RegisteredType registered = isByteString ? table.byId(ByteStringSerializer.ID) : table.find(type);
         if (registered == null) {
             return null;
         }

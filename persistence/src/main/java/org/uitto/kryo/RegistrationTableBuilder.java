@@ -49,6 +49,11 @@ final class RegistrationTableBuilder implements KryoRegistrations {
         this.limits = limits;
         new BuiltInTypes(this).register();
         builtIn(DelegatingSerializer.ID, DelegatingSerializer.class, new DelegatingSerializer());
+        add(new RegisteredType(
+                ByteStringSerializer.Content.class,
+                ByteStringSerializer.ID,
+                kryo -> new ByteStringSerializer((UittoKryo) kryo),
+                BUILT_IN));
     }
 
     /** Sets the origin of the following registrations, for error messages. */

@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.Map;
+import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.ScalaClasses;
 import org.uitto.kryo.internal.builtin.ArraySerializer;
@@ -213,6 +214,9 @@ final class UittoKryo extends Kryo implements CanonicalOrder.Context {
         }
         if (ScalaClasses.hasConstants(type)) {
             return withSchema(type, ClassSchema.Form.CONSTANT, new ScalaConstantSerializer(type, schemas.idOf(type)));
+        }
+        if (ByteString.class.isAssignableFrom(type)) {
+            return new ByteStringSerializer.Registered(new NamedFieldSerializer(type, this));
         }
         if (type.isArray()) {
             return withSchema(type, ClassSchema.Form.ROW, new ArraySerializer(type, limits.counts()));

@@ -101,10 +101,11 @@ public final class ValueCodec {
         return new ValueCodec(system, protocolVersion);
     }
 
-    /** Returns whether the group may store data with these schemas. Earlier releases cannot read classes without explicit ids. */
+    /** Returns whether the group may store data with these schemas. Earlier releases cannot read classes without explicit ids, or byte strings. */
     public boolean mayStore(ClassShapes schemas) {
-        return protocolVersion.getAsInt() >= ProtocolVersion.FIFTH
-                || schemas.namedClassId().isEmpty();
+        int version = protocolVersion.getAsInt();
+        return (version >= ProtocolVersion.FIFTH || schemas.namedClassId().isEmpty())
+                && (version >= ProtocolVersion.NINTH || !schemas.hasByteString());
     }
 
     /** Throws unless the group {@linkplain #mayStore may store} data with these schemas. */
@@ -117,6 +118,9 @@ public final class ValueCodec {
             throw new CodecException(kryo.nameOf(schemas.namedClassId().orElseThrow())
                     + " has no explicit id, which needs protocol version 5. Update all nodes and run \"uitto upgrade\", or keep the"
                     + " class in uitto.kryo.registrations until then");
+        } else if (protocolVersion < ProtocolVersion.NINTH && schemas.hasByteString()) {
+            throw new CodecException(
+                    "A field of Pekko's ByteString needs protocol version 9. Update all nodes and run \"uitto upgrade\", or use a byte[]");
         }
     }
 

@@ -245,7 +245,19 @@ final class JsonGateway extends SimpleChannelInboundHandler<Request> {
             }
         } catch (IOException e) {
             respond(client, head, JsonFailures.response(JsonFailures.unreadable(e), true));
+        } catch (RuntimeException | Error e) {
+            respond(
+                    client,
+                    head,
+                    JsonFailures.response(internalError("read the request", method.getMethodDescriptor(), e), true));
         }
+    }
+
+    /** Logs a failure of the gateway itself, and returns the status for the client. */
+    static Status internalError(String action, MethodDescriptor<?, ?> method, Throwable failure) {
+        String text = "The JSON gateway could not " + action + " of " + method.getFullMethodName();
+        LOG.error(text, failure);
+        return Status.INTERNAL.withDescription(text + ". The server's log has the reason.");
     }
 
     /** Parses the body: a sequence of JSON objects for a client-streaming method, otherwise only the first object. */

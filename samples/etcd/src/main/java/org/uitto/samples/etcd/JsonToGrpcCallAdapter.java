@@ -100,9 +100,23 @@ final class JsonToGrpcCallAdapter<Q, R> extends ServerCall<Q, R> {
     public void sendMessage(R message) {
         if (isUnary) {
             unaryResponse = message;
-        } else {
-            send(JsonGateway.print(client.alloc(), "{\"result\":", message, "}\n"));
+        } else if (!hasEnded.get()) {
+            try {
+                send(JsonGateway.print(client.alloc(), "{\"result\":", message, "}\n"));
+            } catch (RuntimeException | Error e) {
+                if (!hasEnded.getAndSet(true)) {
+                    abort(e);
+                }
+            }
         }
+    }
+
+    /** Replies with an error. The service sees a cancellation, because the client has not received its response. */
+    private void abort(Throwable failure) {
+        isCancelled = true;
+        client.writeAndFlush(lastOf(JsonGateway.internalError("print the response", method, failure)))
+                .addListener(_ -> onComplete.run());
+        serial.execute(service::onCancel);
     }
 
     private void send(ByteBuf line) {
@@ -126,20 +140,31 @@ final class JsonToGrpcCallAdapter<Q, R> extends ServerCall<Q, R> {
         if (hasEnded.getAndSet(true)) {
             return;
         }
-        HttpObject last = LastHttpContent.EMPTY_LAST_CONTENT;
+        HttpObject last;
+        try {
+            last = lastOf(status);
+        } catch (RuntimeException | Error e) {
+            abort(e);
+            return;
+        }
+        client.writeAndFlush(last).addListener(_ -> onComplete.run());
+        serial.execute(service::onComplete);
+    }
+
+    /** Returns what ends the response, after writing anything that must precede it. */
+    private HttpObject lastOf(Status status) {
         if (status.isOk() && unaryResponse != null) {
             ByteBuf json = JsonGateway.print(client.alloc(), "", unaryResponse, "");
-            last = JsonGateway.response(HttpResponseStatus.OK, json, HttpHeaderValues.APPLICATION_JSON)
+            return JsonGateway.response(HttpResponseStatus.OK, json, HttpHeaderValues.APPLICATION_JSON)
                     .setProtocolVersion(version);
         } else if (status.isOk()) {
             startResponse();
         } else if (headersSent) {
             send(JsonGateway.bytes(JsonFailures.inStream(status)));
         } else {
-            last = JsonFailures.response(status, isUnary).setProtocolVersion(version);
+            return JsonFailures.response(status, isUnary).setProtocolVersion(version);
         }
-        client.writeAndFlush(last).addListener(_ -> onComplete.run());
-        serial.execute(service::onComplete);
+        return LastHttpContent.EMPTY_LAST_CONTENT;
     }
 
     @Override

@@ -10,6 +10,7 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.uitto.kryo.internal.ValueDiff;
 
 class ByteStringTest {
     record Blob(ByteString bytes, List<ByteString> more) {}
@@ -56,6 +57,7 @@ class ByteStringTest {
     void needsNoRegistration() throws Exception {
         assertEquals(Optional.empty(), KryoCodec.get(PLAIN).missingRegistrations(List.of(Blob.class)));
         assertEquals(ALL, copy(PLAIN, ALL));
+        assertEquals(Optional.empty(), ValueDiff.firstDifference(ALL, copy(PLAIN, ALL)));
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.ActorPath;
+import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -310,6 +311,7 @@ public final class ValueDiff {
                 || value instanceof Enum
                 || value instanceof Double
                 || value instanceof Class
+                || value instanceof ByteString
                 || (value instanceof scala.Product && ScalaClasses.isEnumConstant(value.getClass()));
     }
 

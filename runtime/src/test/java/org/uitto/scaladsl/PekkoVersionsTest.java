@@ -3,8 +3,6 @@ package org.uitto.scaladsl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;
@@ -15,19 +13,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.apache.pekko.Version;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.uitto.Counter;
-import org.uitto.LoopbackCluster;
 import org.uitto.Raft;
-import org.uitto.ReplicatedActor;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.ReplicatedBehavior;
@@ -37,14 +29,10 @@ import org.uitto.testkit.ReplicatedTestKit;
 /** Checks Uitto's classes against other builds of Pekko. {@link ScalaGuideTest} runs clusters on them. */
 @Tag("long")
 class PekkoVersionsTest {
-    /** The oldest version that is tested. */
-    static final String OLDEST = "1.1.3";
-
-    @ParameterizedTest
-    @ValueSource(strings = {"2.13", "3"})
-    void everyUseOfPekkoLinks(String scalaVersion, @TempDir Path folder) throws Exception {
+    @Test
+    void everyUseOfPekkoLinksWithItsScala3Build(@TempDir Path folder) throws Exception {
         List<URL> urls = new ArrayList<>();
-        for (String entry : new Jvm(folder).withPekko(scalaVersion, OLDEST).split(File.pathSeparator, -1)) {
+        for (String entry : new Jvm(folder).withPekko("3", Version.current()).split(File.pathSeparator, -1)) {
             urls.add(Path.of(entry).toUri().toURL());
         }
         List<String> problems = new ArrayList<>();
@@ -76,65 +64,23 @@ class PekkoVersionsTest {
         Jvm jvm = new Jvm(folder);
 
         String output = jvm.java(
-                jvm.withPekko("2.13", "1.0.3") + File.pathSeparator + testClasses(), Start.class.getName(), List.of());
+                jvm.withPekko("2.13", "1.1.3") + File.pathSeparator + testClasses(), Start.class.getName(), List.of());
 
-        assertTrue(output.contains("Uitto needs Apache Pekko 1.1 or later, but the class path has 1.0.3"), output);
+        assertTrue(output.contains("Uitto needs Apache Pekko 1.7 or later, but the class path has 1.1.3"), output);
     }
 
     @Test
     void bothScalaBuildsTogetherAreRefusedWithTheRemedy(@TempDir Path folder) throws Exception {
         Jvm jvm = new Jvm(folder);
         String both = String.join(
-                File.pathSeparator, jvm.withPekko("3", OLDEST), jvm.withPekko("2.13", OLDEST), testClasses());
+                File.pathSeparator,
+                jvm.withPekko("3", Version.current()),
+                jvm.withPekko("2.13", Version.current()),
+                testClasses());
 
         String output = jvm.java(both, Start.class.getName(), List.of());
 
         assertTrue(output.contains("both the Scala 2.13 and the Scala 3 build"), output);
-    }
-
-    /** This version passes the journal's replies through a child actor of the plugin. */
-    @Test
-    void aBlockedDefaultDispatcherDoesNotStopWrites(@TempDir Path folder) throws Exception {
-        Jvm jvm = new Jvm(folder);
-        String classPath = String.join(
-                File.pathSeparator,
-                jvm.withPekko("2.13", OLDEST),
-                testClasses(),
-                locationOf(Counter.class),
-                locationOf(LoopbackCluster.class));
-
-        String output = jvm.java(classPath, BlockedWrite.class.getName(), List.of());
-
-        assertTrue(output.contains("Counted to 2 on Pekko " + OLDEST), output);
-    }
-
-    /** Writes before and while the only thread of the default dispatcher is blocked. */
-    static final class BlockedWrite {
-        private BlockedWrite() {}
-
-        public static void main(String[] arguments) {
-            Config settings = ConfigFactory.parseString("""
-                    pekko.actor.default-dispatcher { executor = thread-pool-executor, thread-pool-executor.fixed-pool-size = 1 }
-                    """);
-            Semaphore blocked = new Semaphore(0);
-            Semaphore done = new Semaphore(0);
-            try (LoopbackCluster cluster = new LoopbackCluster(settings, "a")) {
-                ActorSystem<Void> system = cluster.startNode("a");
-                Raft.get(system).start(ReplicatedActor.of("counter", Counter::new));
-                LoopbackCluster.increment(system, "counter", 1);
-                system.executionContext().execute(() -> {
-                    blocked.release();
-                    done.acquireUninterruptibly();
-                });
-                blocked.acquireUninterruptibly();
-                try {
-                    System.out.println("Counted to " + LoopbackCluster.increment(system, "counter", 1) + " on Pekko "
-                            + Version.current());
-                } finally {
-                    done.release();
-                }
-            }
-        }
     }
 
     /** Prints why Uitto does not start. */

@@ -36,17 +36,8 @@ class ScalaGuideTest {
 
     @Test
     @Tag("long")
-    void runsWithScala2OnTheOldestPekko() throws Exception {
-        String classPath = new Jvm(folder).withPekko("2.13", PekkoVersionsTest.OLDEST);
-
-        compileWithScala2(classPath);
-        run(classPath, PekkoVersionsTest.OLDEST);
-    }
-
-    @Test
-    @Tag("long")
     void runsWithScala3OnItsBuildOfPekko() throws Exception {
-        String classPath = new Jvm(folder).withPekko("3", PekkoVersionsTest.OLDEST);
+        String classPath = new Jvm(folder).withPekko("3", Version.current());
         String imports = blocks("scala").get(1).strip();
 
         compile(
@@ -55,7 +46,7 @@ class ScalaGuideTest {
                 classPath,
                 "Enums3",
                 source -> source.replaceFirst(SCALA_2_IMPORTS, imports));
-        run(classPath, PekkoVersionsTest.OLDEST);
+        run(classPath, Version.current());
     }
 
     private void compileWithScala2(String classPath) throws Exception {

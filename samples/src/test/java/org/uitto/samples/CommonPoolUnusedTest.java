@@ -48,7 +48,6 @@ class CommonPoolUnusedTest {
         Process node = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
-                        "-Djava.util.concurrent.ForkJoinPool.common.parallelism=2", // With 1, JDK 17 bypasses the pool.
                         "-Djava.util.concurrent.ForkJoinPool.common.threadFactory=" + HaltingFactory.class.getName(),
                         "-cp",
                         System.getProperty("java.class.path"),

@@ -1,7 +1,6 @@
 package org.uitto.tls;
 
 import java.time.Instant;
-import java.util.List;
 import java.util.Locale;
 import org.uitto.tls.FailureReportingEngine.NotTlsException;
 import org.uitto.tls.internal.CertificateRejectedException;
@@ -11,9 +10,8 @@ import org.uitto.tls.internal.Expiry;
 final class HandshakeFailure {
     private static final String ALERT = "Received fatal alert: ";
 
-    /** How JDK 17 and JDK 25 report an alert that the peer sent before it had the keys of the handshake. */
-    private static final List<String> UNENCRYPTED_ALERT =
-            List.of("AEAD cipher fragment (2)", "Unexpected plaintext alert");
+    /** How the JDK reports an alert that the peer sent before it had the keys of the handshake. */
+    private static final String UNENCRYPTED_ALERT = "Unexpected plaintext alert";
 
     private HandshakeFailure() {}
 
@@ -39,7 +37,7 @@ final class HandshakeFailure {
         } else if (!text.contains(ALERT)) {
             return "the TLS handshake failed: " + text;
         }
-        String alert = text.substring(text.indexOf(ALERT) + ALERT.length()); // JDK 25 adds a prefix.
+        String alert = text.substring(text.indexOf(ALERT) + ALERT.length()); // The JDK adds a prefix.
         return alert.contains("certificate") || alert.equals("unknown_ca")
                 ? "it does not accept the certificate of this process (" + alert + "), " + diagnoseOwnCertificate(own)
                 : "it aborted the TLS handshake (" + alert
@@ -49,7 +47,7 @@ final class HandshakeFailure {
     /** Returns whether the peer has ended the handshake early, as it does when one of the two processes stops. */
     static boolean isCancellation(Exception reason) {
         for (Throwable cause = reason; cause != null; cause = cause.getCause()) {
-            if (UNENCRYPTED_ALERT.stream().anyMatch(String.valueOf(cause.getMessage())::contains)) {
+            if (String.valueOf(cause.getMessage()).contains(UNENCRYPTED_ALERT)) {
                 return true;
             }
         }

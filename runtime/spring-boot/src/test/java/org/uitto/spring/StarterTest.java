@@ -22,7 +22,7 @@ import org.uitto.entity.transactions.Procedure;
 import org.uitto.entity.transactions.Transaction;
 import org.uitto.entity.transactions.Transactions;
 
-/** A web application on Spring Boot 3.5, whose production settings the annotation overrides. */
+/** A web application whose production settings the annotation overrides. */
 @UittoTest(
         classes = CounterApplication.class,
         properties = {

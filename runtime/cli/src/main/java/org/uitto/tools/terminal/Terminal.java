@@ -42,18 +42,9 @@ public final class Terminal {
     }
 
     /** Returns whether both standard input and standard output are a terminal. */
-    @SuppressWarnings(
-            "SystemConsoleNull") // Up to Java 21 the console is null without a terminal; from 22 on, isTerminal()
-    // tells.
+    @SuppressWarnings("SystemConsoleNull") // Without a terminal, the console may be null.
     public static boolean isInteractive() {
         Console console = System.console();
-        if (console == null) {
-            return false;
-        }
-        try {
-            return (boolean) Console.class.getMethod("isTerminal").invoke(console);
-        } catch (ReflectiveOperationException _) {
-            return true;
-        }
+        return console != null && console.isTerminal();
     }
 }

@@ -28,12 +28,12 @@ public final class PekkoVersionCheck {
     }
 
     static void requireSupported(String version) {
-        if (version.startsWith("1.0.")) {
-            throw new ConfigurationException("Uitto needs Apache Pekko 1.1 or later, but the class path has " + version
+        if (version.matches("1\\.[0-6]\\..*")) {
+            throw new ConfigurationException("Uitto needs Apache Pekko 1.7 or later, but the class path has " + version
                     + ". Update all Pekko modules to the same newer version." + GUIDE);
         } else if (!version.startsWith("1.")) {
             throw new ConfigurationException("This Uitto version does not support Apache Pekko " + version
-                    + ", which is on the class path: it relies on internals of Pekko 1. Set all Pekko modules to the same version from 1.1 to 1.7."
+                    + ", which is on the class path: it relies on internals of Pekko 1. Set all Pekko modules to the same version of 1.7."
                     + GUIDE);
         }
     }

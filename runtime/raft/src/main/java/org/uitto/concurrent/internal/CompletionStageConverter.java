@@ -11,7 +11,7 @@ import org.apache.pekko.actor.ClassicActorSystemProvider;
  * Converts the stages that Pekko returns into plain {@link CompletableFuture}s.
  *
  * <p>A stage from Pekko wraps a Scala future and runs every callback without an executor on the JVM's common pool, even one added with
- * {@code thenApply}. The application may block that pool, and on JDK 17 with one or two cores it starts a thread for each task.
+ * {@code thenApply}. The application may block that pool.
  */
 public final class CompletionStageConverter {
     private static final String DISPATCHER = "uitto.callback-dispatcher";

@@ -10,13 +10,8 @@ public final class JavaAgentTracing {
 
     /** Traces {@code system} if the agent is present. */
     public static void bindIfPresent(ActorSystem<?> system) {
-        try {
-            if (GlobalOpenTelemetry.isSet()) {
-                UittoTracing.bind(system, GlobalOpenTelemetry.get());
-            }
-        } catch (NoSuchMethodError _) {
-            // An application that ships the commands chose an older API, as Spring Boot 3.5 does. They run without
-            // tracing.
+        if (GlobalOpenTelemetry.isSet()) {
+            UittoTracing.bind(system, GlobalOpenTelemetry.get());
         }
     }
 }

@@ -25,7 +25,6 @@ public final class RandomSeeder {
     }
 
     /** Determines the next random number. Later ones also depend on the thread, because each draw adds twice its id to the seed. */
-    @SuppressWarnings("deprecation") // Thread.threadId() needs JDK 19.
     public static void seed(long seed) {
         MethodHandle putSeed = PUT_SEED;
         if (putSeed == null) {
@@ -35,7 +34,7 @@ public final class RandomSeeder {
                 .current(); // Triggers the thread's own lazy seeding first, which would overwrite the seed later.
         try {
             putSeed.invokeExact(
-                    Thread.currentThread(), seed - 2 * Thread.currentThread().getId());
+                    Thread.currentThread(), seed - 2 * Thread.currentThread().threadId());
         } catch (Throwable e) {
             throw new IllegalStateException("Cannot seed the thread's random numbers", e);
         }

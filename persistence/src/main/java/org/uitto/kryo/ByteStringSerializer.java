@@ -19,6 +19,7 @@ final class ByteStringSerializer extends ImmutableSerializer<ByteString> {
     static final int ID = 199;
 
     /** The stored form. Its schema marks the data that needs protocol version 9. */
+    @SuppressWarnings("ArrayRecordComponent") // It is never compared.
     record Content(byte[] bytes) {}
 
     private final RecordSerializer content;

@@ -1,5 +1,6 @@
 package org.uitto.entity.records;
 
+import org.uitto.entity.internal.actor.UnsupportedBehaviorException;
 import java.lang.reflect.ParameterizedType;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -68,9 +69,10 @@ public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordComma
         if (!(getClass().getGenericSuperclass() instanceof ParameterizedType parent
                 && parent.getRawType() == RecordBehavior.class
                 && parent.getActualTypeArguments()[0] instanceof Class<?> argument)) {
-            throw new IllegalArgumentException(
+            throw new UnsupportedBehaviorException(
                     getClass().getName()
-                            + " does not name its record class. Extend RecordBehavior directly, as in new RecordBehavior<User>(context) {}");
+                            + " does not name its record class. Extend RecordBehavior directly, as in new RecordBehavior<User>(context) {}, with a class"
+                            + " that has no type parameters. A generic helper must take that factory as an argument");
         }
         this.system = system;
         this.recordClass = argument;

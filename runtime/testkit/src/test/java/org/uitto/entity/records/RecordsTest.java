@@ -584,6 +584,20 @@ class RecordsTest {
         return new RecordBehavior<R>(system, key, "a") {};
     }
 
+    private static <R> Entity<RecordCommand<R>, ?> recordsOf(EntityTypeKey<RecordCommand<R>> key) {
+        return Entity.of(key, context -> new RecordBehavior<R>(context) {});
+    }
+
+    @Test
+    void initRefusesATypeFromAGenericHelper() {
+        EntityTypeKey<RecordCommand<User>> key = RecordBehavior.typeKey("FromHelper");
+
+        var refusal = assertThrows(IllegalArgumentException.class, () -> sharding.init(recordsOf(key)));
+
+        assertTrue(refusal.toString().contains("does not name its record class"), refusal::toString);
+        assertFalse(sharding.entityTypes().contains(key));
+    }
+
     @Test
     void worksWithTheUnitTestKit() {
         var kit = EventSourcedBehaviorTestKit.<RecordCommand<User>, Object, User>create(

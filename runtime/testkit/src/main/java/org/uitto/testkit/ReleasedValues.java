@@ -117,7 +117,7 @@ public final class ReleasedValues {
         Contents stored = stored();
         ActorSystem<?> system = World.ofSeed(1).boot(config).system();
         StoredValueCodec codec = new StoredValueCodec(system);
-        ReleasedSchemas schemas = new ReleasedSchemas(system);
+        ReleasedSchemas schemas = new ReleasedSchemas(system, values.values());
         List<String> lines = new ArrayList<>(schemas.newLines(roots, stored.schemas.values()));
         List<String> problems = new ArrayList<>(schemas.problemsOf(stored.schemas));
         if (!problems.isEmpty()) {

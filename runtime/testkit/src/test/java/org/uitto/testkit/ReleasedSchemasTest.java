@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -87,6 +88,74 @@ class ReleasedSchemasTest {
 
     private void edit(String from, String to) throws IOException {
         Files.writeString(file(), Files.readString(file()).replace(from, to));
+    }
+
+    record Issue(String code, List<Size> sizes, ActorRef<String> replyTo) implements KryoSerializable {}
+
+    record Copying(String code, List<Size> sizes, ActorRef<String> replyTo, List<String> watchers)
+            implements KryoSerializable {
+        Copying {
+            Objects.requireNonNull(replyTo);
+            sizes = List.of(sizes.getFirst());
+            watchers = List.copyOf(watchers);
+        }
+    }
+
+    record Replacing(
+            String code,
+            List<Size> sizes,
+            ActorRef<String> replyTo,
+            @Nullable List<String> watchers) implements KryoSerializable {
+        Replacing {
+            Objects.requireNonNull(replyTo);
+            sizes = List.copyOf(sizes);
+            watchers = watchers == null ? List.of() : List.copyOf(watchers);
+        }
+    }
+
+    @Test
+    void theConstructorMustAcceptTheDefaultOfAnAddedField() throws IOException {
+        release(withIds(Issue.class));
+
+        assertRefused(
+                withIds(Copying.class),
+                "lacks watchers, and the constructor rejects the default",
+                "NullPointerException");
+        release(withIds(Replacing.class));
+    }
+
+    record Coupon(String code) implements KryoSerializable {}
+
+    record Validated(String code, int uses) implements KryoSerializable {
+        Validated {
+            if (!code.matches("C-\\d+")) {
+                throw new IllegalArgumentException("Invalid code");
+            }
+        }
+    }
+
+    @Test
+    void aConstructorThatRejectsMadeUpArgumentsNeedsAValue() throws IOException {
+        release(withIds(Coupon.class));
+
+        assertRefused(withIds(Validated.class), "Invalid code", "Add a valid Validated");
+        release(withIds(Validated.class).value("coupon", new Validated("C-1", 2)));
+    }
+
+    record Labelled(String title) implements Cbor {}
+
+    record Watched(String title, List<String> watchers) implements Cbor {
+        Watched {
+            watchers = List.copyOf(watchers);
+        }
+    }
+
+    @Test
+    void theConstructorOfAJacksonRecordMustAcceptTheDefaultToo() throws IOException {
+        release(check("", Labelled.class));
+        edit("Labelled", "Watched");
+
+        assertRefused(check("", Watched.class), "lacks watchers, and the constructor rejects the default");
     }
 
     abstract static class Shop extends ReplicatedBehavior<Command, Event, Map<String, Stock>> {}

@@ -1,6 +1,5 @@
 package org.uitto.entity.records;
 
-import org.uitto.entity.internal.actor.UnsupportedBehaviorException;
 import java.lang.reflect.ParameterizedType;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -13,6 +12,7 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.uitto.entity.Deletable;
 import org.uitto.entity.EntityContext;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.actor.UnsupportedBehaviorException;
 import org.uitto.entity.records.KeyedUpdate.Commit;
 import org.uitto.entity.records.KeyedUpdate.Committed;
 import org.uitto.entity.records.KeyedUpdate.Lookup;
@@ -69,10 +69,9 @@ public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordComma
         if (!(getClass().getGenericSuperclass() instanceof ParameterizedType parent
                 && parent.getRawType() == RecordBehavior.class
                 && parent.getActualTypeArguments()[0] instanceof Class<?> argument)) {
-            throw new UnsupportedBehaviorException(
-                    getClass().getName()
-                            + " does not name its record class. Extend RecordBehavior directly, as in new RecordBehavior<User>(context) {}, with a class"
-                            + " that has no type parameters. A generic helper must take that factory as an argument");
+            throw new UnsupportedBehaviorException(getClass().getName()
+                    + " does not name its record class. Extend RecordBehavior directly, as in new RecordBehavior<User>(context) {}, with a class"
+                    + " that has no type parameters. A generic helper must take that factory as an argument");
         }
         this.system = system;
         this.recordClass = argument;

@@ -2,11 +2,14 @@ package org.uitto.testkit.internal.released;
 
 import com.typesafe.config.Config;
 import java.io.NotSerializableException;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Executable;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
@@ -17,7 +20,7 @@ import scala.collection.immutable.List$;
 import scala.reflect.ClassTag$;
 
 /** Writes and checks the lines {@code jackson CLASS#VERSION SERIALIZER-ID STRUCTURE}, by the rules of Pekko's Jackson serializers. */
-record JacksonSchemas(ExtendedActorSystem system) {
+record JacksonSchemas(ExtendedActorSystem system, AddedFieldCheck addedFields) {
     static final Pattern LINE = Pattern.compile("jackson (\\S+)#(\\d{1,9}) (-?\\d{1,10}) (.+)");
 
     /** Returns the line of a class; empty unless it is bound to Jackson. */
@@ -95,12 +98,36 @@ record JacksonSchemas(ExtendedActorSystem system) {
         }
         List<String> differences = new JacksonStructure(mapper).differences(line.group(4), type);
         return differences.isEmpty()
-                ? new JacksonStructure(mapper).skippedMigration(line.group(4), type)
+                ? new JacksonStructure(mapper)
+                        .skippedMigration(line.group(4), type)
+                        .or(() -> refusedDefaults(mapper, line.group(4), type))
                 : Optional.of(
                         String.join("; ", differences)
                                 + ". Declare an old name with @JsonAlias, and a removed property with @Removed; or "
                                 + migrate
                                 + " convert the data. A rolling update then needs two releases; see docs/reference/releases.md.");
+    }
+
+    /** An annotation of Jackson may select another constructor, name or default, so what has one is not checked. */
+    private Optional<String> refusedDefaults(JacksonMapper mapper, String stored, Class<?> type) {
+        if (Stream.<Executable>concat(Stream.of(type.getDeclaredConstructors()), Stream.of(type.getDeclaredMethods()))
+                        .anyMatch(creator -> hasAnnotation(creator, "JsonCreator"))
+                || hasAnnotation(type, "JsonDeserialize")) {
+            return Optional.empty();
+        }
+        String present = new JacksonStructure(mapper).describe(type);
+        return addedFields.problemOf(type, component -> {
+            String property = "\"" + component.getName() + "\":";
+            return present.contains(property)
+                    && !stored.contains(property)
+                    && !hasAnnotation(component.getAccessor(), "Json");
+        });
+    }
+
+    private static boolean hasAnnotation(AnnotatedElement element, String prefix) {
+        return Stream.of(element.getAnnotations())
+                .anyMatch(annotation ->
+                        annotation.annotationType().getSimpleName().startsWith(prefix));
     }
 
     private static int versionOf(Optional<JacksonObject> migration, String method) {

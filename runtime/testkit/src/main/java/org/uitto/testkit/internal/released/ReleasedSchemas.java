@@ -37,12 +37,15 @@ public final class ReleasedSchemas {
 
     private final KryoCodec codec;
     private final JacksonSchemas jackson;
+    private final AddedFieldCheck addedFields;
 
     private record KryoLine(int number, String name, ClassSchema schema, String fieldClasses) {}
 
-    public ReleasedSchemas(ClassicActorSystemProvider system) {
+    /** Creates the comparison; {@code examples} are valid values, which supply arguments for the constructors of their classes. */
+    public ReleasedSchemas(ClassicActorSystemProvider system, Collection<Object> examples) {
+        this.addedFields = new AddedFieldCheck(examples);
         this.codec = KryoCodec.get(system);
-        this.jackson = new JacksonSchemas((ExtendedActorSystem) system.classicSystem());
+        this.jackson = new JacksonSchemas((ExtendedActorSystem) system.classicSystem(), addedFields);
     }
 
     public static boolean isSchema(String line) {
@@ -143,6 +146,7 @@ public final class ReleasedSchemas {
             ClassSchema own = codec.describe(line.schema.id());
             if (own != null) {
                 narrowedFields(line, own, ofKryo).forEach(text -> problems.add("Line " + line.number + ": " + text));
+                refusedDefaults(line, own).ifPresent(text -> problems.add("Line " + line.number + ": " + text));
             }
             if (own != null && own.version() < line.schema.version()) { // A node accepts that, for a rollback.
                 problems.add("Line " + line.number + ": " + line.name + " was released with version "
@@ -150,6 +154,17 @@ public final class ReleasedSchemas {
             }
         }
         return problems;
+    }
+
+    private Optional<String> refusedDefaults(KryoLine line, ClassSchema own) {
+        FieldMatching matching = new FieldMatching(own, line.schema);
+        List<String> added = IntStream.range(0, own.parts().size())
+                .filter(i -> !matching.isStored(i))
+                .mapToObj(i -> own.parts().get(i).name())
+                .toList();
+        return addedFields.problemOf(
+                Objects.requireNonNull(codec.registrations().byId(own.id())).type(),
+                component -> added.contains(component.getName()));
     }
 
     /** Returns the ids of the deleted classes that only removed fields have held. A schema does not name those in an array or a sealed family. */

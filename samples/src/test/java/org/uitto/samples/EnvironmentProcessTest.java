@@ -50,6 +50,7 @@ class EnvironmentProcessTest {
     }
 
     private Process start(String... arguments) throws IOException {
+        Files.createDirectories(folder.resolve("data/a"));
         List<String> command = TestJvm.command(Main.class.getName());
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command)

@@ -53,6 +53,7 @@ class BackupPageTest {
 
     /** Follows steps 3 and 4 of a restore. */
     private static void startRestored(Checkout checkout) {
+        checkout.createDataDirectories();
         start(checkout, "a");
         CommandResult alone = await(checkout, STATUS, result -> result.text().matches("(?s).*counter +a +leader.*"));
         assertEquals(1, alone.exitCode(), alone::text);
@@ -135,7 +136,7 @@ class BackupPageTest {
             add(checkout, 20);
 
             awaitGroupsWithTooFewVoters(checkout, 1);
-            checkout.run("rm -r data/b data/c");
+            checkout.run("rm -r data/b data/c && mkdir data/b data/c");
             List.of("b", "c").forEach(node -> start(checkout, node));
             await(
                     checkout,

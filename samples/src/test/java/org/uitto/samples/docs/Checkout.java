@@ -68,6 +68,7 @@ final class Checkout implements AutoCloseable {
         Path jar = Files.createDirectories(folder.resolve("samples/target")).resolve("uitto-samples.jar");
         writeJar(jar);
         Files.createSymbolicLink(folder.resolve("uitto-samples.jar"), jar);
+        createDataDirectories();
         writeArchive(jar);
     }
 
@@ -78,6 +79,19 @@ final class Checkout implements AutoCloseable {
         await().until(() -> logOf("a").contains("ready at ") || !node.isAlive());
         stop("a");
         run("rm -r data");
+        createDataDirectories();
+    }
+
+    /** Creates those of the repository's empty data directories that are missing. */
+    void createDataDirectories() {
+        try (Stream<Path> shipped = Files.list(Path.of("../data"))) {
+            for (Path directory : shipped.filter(each -> Files.exists(each.resolve(".gitkeep")))
+                    .toList()) {
+                Files.createDirectories(folder.resolve("data").resolve(directory.getFileName()));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /**

@@ -126,6 +126,7 @@ class FirstReleaseRewriteTest {
         int[] ports = {LoopbackPorts.one(), LoopbackPorts.one()};
         for (int i = 0; i < ports.length; i++) {
             char node = (char) ('a' + i);
+            Files.createDirectories(folder.resolve(node + "/journal"));
             Files.writeString(folder.resolve(node + ".conf"), """
                     uitto {
                       node = %1$s

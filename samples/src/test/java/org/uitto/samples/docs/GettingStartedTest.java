@@ -64,6 +64,7 @@ class GettingStartedTest {
     @Test
     void theNodesOfTheGuideAgreeOnTheirBalance() throws IOException, InterruptedException {
         compile();
+        createDirectories("NODE=a");
         List<Process> nodes = new ArrayList<>();
         try {
             List<String> names = List.of("a", "b", "c");
@@ -97,12 +98,22 @@ class GettingStartedTest {
 
     @Tag("thorough")
     @Test
-    void oneNodeWithTwoLinesOfConfigurationKeepsItsBalanceAndPays() throws IOException, InterruptedException {
+    void oneNodeWithOneLineOfConfigurationKeepsItsBalanceAndPays() throws IOException, InterruptedException {
         compile();
         assertEquals(
-                2,
+                1,
                 Files.readAllLines(folder.resolve("src/main/resources/application.conf"))
                         .size());
+        Process refused = start("refused", Map.of(), tutorial.freePortOption(), "com.example.Node");
+        try {
+            waitAtMost(Duration.ofMinutes(2))
+                    .timeoutMessage(() -> read("refused"))
+                    .until(() -> read("refused")
+                            .contains("mkdir -p " + folder.toRealPath().resolve("data")));
+        } finally {
+            refused.destroyForcibly().waitFor();
+        }
+        createDirectories("mkdir data");
 
         for (String balance : List.of("The balance is 100", "The balance is 200")) {
             Process node = start("single", Map.of(), tutorial.freePortOption(), "com.example.Node");
@@ -153,7 +164,7 @@ class GettingStartedTest {
             for (String node : List.of("a", "b", "c")) {
                 String settings = shown.replaceAll("10\\.0\\.0\\.(\\d):7351", "127.0.0.1:735$1")
                         .replace("node = a", "node = " + node)
-                        .replace("/var/lib/shop", "shop-" + node);
+                        .replace("/var/lib/shop", folder.resolve("shop-" + node).toString());
                 Path file = Files.writeString(folder.resolve(node + ".conf"), tutorial.withFreePorts(settings));
                 String main = node.equals("c") ? "com.example.Transfers" : "com.example.Node";
                 nodes.add(start(
@@ -189,6 +200,17 @@ class GettingStartedTest {
                         .matcher(read("tests").strip())
                         .matches(),
                 () -> read("tests"));
+    }
+
+    /** Runs the {@code mkdir} at the start of the page's block that contains {@code part}. */
+    private void createDirectories(String part) throws IOException, InterruptedException {
+        String mkdir = Block.with(Tutorial.PAGE, part).lineWith("mkdir").split("&&", -1)[0];
+        assertEquals(
+                0,
+                new ProcessBuilder("sh", "-c", mkdir)
+                        .directory(folder.toFile())
+                        .start()
+                        .waitFor());
     }
 
     private String read(String process) {

@@ -51,7 +51,7 @@ class OperatingProceduresTest {
         Files.writeString(checkout.file("data/b/journal/0000000000000001.segment"), "not a segment".repeat(100));
         assertEquals(
                 1, checkout.run("config/uitto journal verify data/b/journal").exitCode());
-        run("mv data/b corrupt-b");
+        run("mv data/b corrupt-b; mkdir data/b");
         start(List.of("b"));
 
         checkout.stop("a");
@@ -69,7 +69,7 @@ class OperatingProceduresTest {
         launch("a");
         await("config/uitto status" + CLIENT, status -> status.text().contains("another group of this name"));
         checkout.stop("a");
-        run("mv data/a discarded-a");
+        run("mv data/a discarded-a; mkdir data/a");
         start(List.of("a"));
         checkout.stop("c");
         assertAdditionGives(15); // It needs the vote of a.

@@ -267,6 +267,7 @@ class PageBlocksTest {
 
     private static void deleteAllData() {
         checkout.run("rm -r data");
+        checkout.createDataDirectories();
     }
 
     private static void startWith(Block line) {

@@ -63,9 +63,9 @@ class TutorialByMavenTest {
                         .matcher(tests)
                         .find(),
                 tests);
-        String one =
-                commands("compile exec:java -Dexec.mainClass=com.example.Node").getFirst();
-        runNodes(maven, project, List.of(one + " " + tutorial.freePortOption()));
+        List<String> one = commands("compile exec:java -Dexec.mainClass=com.example.Node");
+        maven.run(project, one.getFirst());
+        runNodes(maven, project, List.of(one.getLast() + " " + tutorial.freePortOption()));
         List<String> three = commands("NODE=a");
         maven.run(project, three.getFirst());
         runNodes(maven, project, three.subList(1, three.size()));
@@ -91,8 +91,8 @@ class TutorialByMavenTest {
                 .replace("node = a", "");
         String overrides = """
                 uitto.members { a = "127.0.0.1:7351", b = "127.0.0.1:7352", c = "127.0.0.1:7353" }
-                uitto.data-directory = "packaged/"${NODE}
-                """;
+                uitto.data-directory = "%s/packaged/"${NODE}
+                """.formatted(folder);
         Certificates.create(project.resolve("tls"), "a", "b", "c");
         Files.copy(Path.of("../config/tls.conf"), folder.resolve("tls.conf"));
         Path file = Files.writeString(folder.resolve("node.conf"), settings + "\n" + tutorial.withFreePorts(overrides));

@@ -72,6 +72,7 @@ public final class StartupCheck {
                                     .getMessage());
         }
         if (settings.node().isPresent()) {
+            DataDirectoryCheck.run(config);
             EmbeddedStores.check(config);
             BackupSettingsCheck.run(config);
             if (settings.repair().isEnabled() && config.getBoolean(OperatorKeys.REQUIRED)) {

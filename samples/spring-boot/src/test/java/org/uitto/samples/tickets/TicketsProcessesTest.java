@@ -126,6 +126,7 @@ class TicketsProcessesTest {
     }
 
     private void start(String node) throws IOException {
+        Files.createDirectories(folder.resolve("data").resolve(node));
         processes.put(
                 node,
                 Tickets.jar(release, folder, variables, "--uitto.node=" + node, "--server.port=" + webPort(node))

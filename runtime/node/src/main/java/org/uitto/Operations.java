@@ -342,13 +342,16 @@ public final class Operations {
                 !hasBeenReady.get(),
                 timeout);
         return localReplicas(timeout)
-                .thenCompose(check::of)
-                .thenApply(reasons -> Stream.concat(
-                                Stream.concat(
-                                        hosting.clusterNameCheck().refusals().stream(),
-                                        hosting.placement().obstacles().stream()),
-                                reasons.stream())
-                        .toList())
+                .thenCompose(own -> check.of(own)
+                        .thenApply(reasons -> Stream.of(
+                                        hosting.clusterNameCheck().refusals(),
+                                        hosting.bootstrapRefusal().stream()
+                                                .map(reason -> reason + ".")
+                                                .toList(),
+                                        hosting.placement().obstacles(hasBeenReady.get() ? List.of() : own.statuses()),
+                                        reasons)
+                                .flatMap(List::stream)
+                                .toList()))
                 .thenApply(reasons -> {
                     hasBeenReady.compareAndSet(false, reasons.isEmpty());
                     return new Readiness(reasons);

@@ -56,6 +56,17 @@ class ContinuousBackupTest {
         return new BackedUpCluster(folder, settings, nodes);
     }
 
+    /** Starts a cluster that gets the location once it has data, because it would not bootstrap beside the restore points. */
+    private BackedUpCluster otherClusterWithTheLocation() throws IOException {
+        BackedUpCluster other = cluster("", "a");
+        other.start("a", "one");
+        other.add("a", "one", 1);
+        other.nodes.stop("a");
+        other.ownSettings.put("a", to(backups()));
+        other.start("a", "one");
+        return other;
+    }
+
     private BackupLocation location() {
         return BackupLocation.open(
                 backups().toString(),
@@ -226,8 +237,7 @@ class ContinuousBackupTest {
         try (BackedUpCluster restored = cluster(to(backups()) + restoringFrom(alias, ""), "a")) {
             assertThrows(InvalidSettings.class, () -> restored.start("a", "one"));
         }
-        try (BackedUpCluster other = cluster(to(backups()), "a")) {
-            other.start("a", "one");
+        try (BackedUpCluster other = otherClusterWithTheLocation()) {
 
             BackupStatus status =
                     other.await("a", found -> found.errors().toString().contains("belongs to another cluster"));
@@ -255,8 +265,7 @@ class ContinuousBackupTest {
                     .getMessage());
             assertTrue(message.contains("already used " + backups()), message);
         }
-        try (BackedUpCluster other = cluster(to(backups()), "a")) {
-            other.start("a", "one");
+        try (BackedUpCluster other = otherClusterWithTheLocation()) {
             other.await("a", found -> found.errors().toString().contains("has lost the object owner-"));
         }
 

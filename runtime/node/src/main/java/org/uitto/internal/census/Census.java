@@ -79,6 +79,12 @@ public record Census(SortedMap<String, NodeCensus> nodes) {
         return nodes.values().stream().filter(NodeCensus::isResponsive).toList();
     }
 
+    /** Returns whether a node is known to have data of any group. */
+    public boolean hasData() {
+        return responsive().stream()
+                .anyMatch(node -> !node.groups(GroupCopy::hasData).isEmpty());
+    }
+
     /** Returns the addresses that did not reply. */
     public SortedSet<String> unresponsive() {
         return union(node -> node.isResponsive() ? List.of() : List.of(node.address()));

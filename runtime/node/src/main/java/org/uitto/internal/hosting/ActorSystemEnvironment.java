@@ -22,6 +22,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.slf4j.Logger;
 import org.uitto.access.InboundConnections;
 import org.uitto.backup.EntityLayoutReader;
+import org.uitto.backup.internal.BackupSettings;
 import org.uitto.backup.internal.SliceOwners;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.logging.ClusterEventLog;
@@ -119,6 +120,11 @@ public final class ActorSystemEnvironment implements NodeEnvironment {
         return !HeapMonitor.get(system).isFull()
                 && stores().started().flatMap(StoreProvider::diskShortage).isEmpty()
                 && !(isEmbedded && JournalRoom.of(config, plugin).freeBytes() == 0);
+    }
+
+    @Override
+    public Optional<String> backupLocation() {
+        return BackupSettings.of(system.settings().config()).map(BackupSettings::location);
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,7 @@ import org.uitto.role.internal.RoleObserver;
  * that version prevents no rollback that was still possible. Thread-safe.
  *
  * <p>The version is stored, because an application may start a new group before the existing ones. Data of an earlier release, and
- * restored data, has no such record. The version then comes from the logs, and a log that no replica loads counts as version 1.
+ * restored data, has no such record. The version then comes from the logs, and a log that no replica loads counts as at least version 1.
  */
 final class ClusterVersion {
     /** The result while this node is still reading its data. */
@@ -61,12 +62,12 @@ final class ClusterVersion {
      *
      * @param ifNew the result if this node has not been in any group, as on a new or replaced disk
      */
-    synchronized int orElse(int ifNew) {
+    synchronized int orElse(IntSupplier ifNew) {
         determine();
         if (!isDetermined) {
             return PENDING;
         }
-        return highest == NONE ? ifNew : highest;
+        return highest == NONE ? ifNew.getAsInt() : highest;
     }
 
     /** Receives the stored version. */
@@ -118,7 +119,8 @@ final class ClusterVersion {
         return store;
     }
 
-    private synchronized void raiseTo(int version) {
+    /** Receives a version that one of the logs has used. */
+    synchronized void raiseTo(int version) {
         if (version > highest) {
             highest = version;
             if (isDetermined) {

@@ -193,6 +193,11 @@ public final class LocalReplicaRunner {
         return names;
     }
 
+    /** Returns why this node bootstraps no group, as text for the operator. */
+    public Optional<String> bootstrapRefusal() {
+        return factory.flatMap(ReplicaFactory::bootstrapRefusal);
+    }
+
     private void onClientWaiting(ActorPath raft) {
         factory.orElseThrow().onClientWaiting(raft);
     }

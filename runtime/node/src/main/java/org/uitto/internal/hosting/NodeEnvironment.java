@@ -66,6 +66,11 @@ public interface NodeEnvironment {
         return StoredGroups.list(system(), self);
     }
 
+    /** Returns the location of continuous backups; empty if this node makes none. */
+    default Optional<String> backupLocation() {
+        return Optional.empty();
+    }
+
     Remoting remoting();
 
     /** Returns the log of what is moved between nodes, and why. It has its own name, so that operators can enable only that. */

@@ -75,6 +75,7 @@ final class ReplicaFactory {
     private final ComparisonBudget comparisons;
     private final CheckBudget checks;
     private final ClusterVersion clusterVersion;
+    private final LostDataCheck lostData;
     private final LogBudget logBudget;
     private final LeaderSearch search;
     private final Map<GroupId, GroupContacts> localContacts = new ConcurrentHashMap<>();
@@ -116,6 +117,7 @@ final class ReplicaFactory {
         this.comparisons = new ComparisonBudget(
                 settings.comparisonInterval(), settings.raft().quiesceAfter(), environment::nanoTime);
         this.checks = new CheckBudget(() -> environment.nanoTime() / 1_000_000);
+        this.lostData = new LostDataCheck(environment, admin.census());
         this.logBudget = new LogBudget(system, hosted);
         this.search = new LeaderSearch(admin, proxies::contactsOf);
         this.clusterVersion = new ClusterVersion(
@@ -159,12 +161,15 @@ final class ReplicaFactory {
             return _ -> {};
         }
 
-        return ClusterVersionStore.start(
-                settings.node().orElseThrow(), owner, props -> environment.spawn(props, "uitto-version"));
+        return ClusterVersionStore.start(environment, owner);
     }
 
     int protocolVersion() {
-        return clusterVersion.orElse(ProtocolVersion.PRESENT);
+        return clusterVersion.orElse(() -> ProtocolVersion.PRESENT);
+    }
+
+    Optional<String> bootstrapRefusal() {
+        return lostData.refusal();
     }
 
     synchronized void prepareData() {
@@ -337,7 +342,10 @@ final class ReplicaFactory {
                     index -> history.map(check -> check.isCopied(index)).orElse(true)
                             && views.map(check -> check.hasPassed(index)).orElse(true),
                     inheritsState,
-                    () -> Math.min(settings.initialVersion(), clusterVersion.orElse(absence.version())),
+                    () -> Math.min(
+                            settings.initialVersion(),
+                            clusterVersion.orElse(
+                                    () -> lostData.allowsBootstrap() ? absence.version() : ClusterVersion.PENDING)),
                     environment.snapshotFolders(group));
             return instrumentation.raft().apply(Behaviors.setup(context -> {
                 hub.tell(new NodeHub.Hosted(group, context.getSelf()));

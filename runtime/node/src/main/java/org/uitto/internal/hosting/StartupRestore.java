@@ -101,7 +101,9 @@ public final class StartupRestore {
 
     private void run(NodeId self) throws IOException {
         String source = BackupSettings.normalize(config.getString(BackupSettings.RESTORE_FROM));
-        if (hasLogs(self) || new RunningClusterCheck(environment).hasData()) {
+        Path journal = folderOf("uitto.log.journal").orElseThrow();
+        boolean hasNoEntries = UnusedJournal.isAt(journal, system, self);
+        if ((!hasNoEntries && hasLogs(self)) || new RunningClusterCheck(environment).hasData()) {
             system.log().info("Not restoring from {}, because this cluster already has data.", source);
             return;
         }
@@ -116,6 +118,9 @@ public final class StartupRestore {
         system.log().info("Restoring from {}.", source);
         try (BackupLocation location = BackupLocation.open(source, config)) {
             BackupLocation.Download download = location.download(time);
+            if (hasNoEntries) {
+                UnusedJournal.discard(journal, folderOf("uitto.log.snapshot-store"));
+            }
             for (String plugin : List.of("uitto.log.journal", "uitto.log.snapshot-store")) {
                 Optional<Path> folder = folderOf(plugin);
                 if (folder.isPresent() && isUnused(folder.get())) {

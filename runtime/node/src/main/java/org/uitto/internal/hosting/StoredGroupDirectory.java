@@ -19,7 +19,6 @@ import org.uitto.internal.census.NodeRequests;
 import org.uitto.internal.hosting.JournalProbe.Contents;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
-import org.uitto.log.store.LogStore;
 import org.uitto.log.store.internal.SharedLogRecords;
 import org.uitto.node.GroupDirectory.Groups;
 
@@ -31,7 +30,7 @@ import org.uitto.node.GroupDirectory.Groups;
 record StoredGroupDirectory(NodeEnvironment environment, NodeId self, HostedGroups hosted, Runnable prepareData) {
     Behavior<ListStoredGroups> behavior() {
         return Behaviors.receiveMessage(request -> {
-            var unused = completedFuture(request)
+            var _ = completedFuture(request)
                     .thenComposeAsync(
                             this::find, environment.system().dispatchers().lookup(DispatcherSelector.blocking()))
                     .thenAccept(request.replyTo()::tell);
@@ -59,7 +58,7 @@ record StoredGroupDirectory(NodeEnvironment environment, NodeId self, HostedGrou
                 .storedGroups(self)
                 .thenCompose(listed -> StageResults.all(groups.stream()
                         .filter(group -> listed.map(all -> all.contains(group)).orElse(true))
-                        .map(group -> probe(group, 1)
+                        .map(group -> probe(group)
                                 .thenApply(contents -> Optional.of(group).filter(_ -> contents == Contents.EVENTS)))
                         .toList()))
                 .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
@@ -83,7 +82,7 @@ record StoredGroupDirectory(NodeEnvironment environment, NodeId self, HostedGrou
     private CompletionStage<Void> probeAll(Set<GroupId> groups, Map<GroupId, Contents> results) {
         CompletionStage<Void> all = completedFuture(null);
         for (GroupId group : groups) {
-            all = all.thenCompose(_ -> probe(group, 1)).thenAccept(contents -> results.put(group, contents));
+            all = all.thenCompose(_ -> probe(group)).thenAccept(contents -> results.put(group, contents));
         }
         return all;
     }
@@ -95,14 +94,7 @@ record StoredGroupDirectory(NodeEnvironment environment, NodeId self, HostedGrou
         return read.thenApply(_ -> logs);
     }
 
-    /** Later generations of a log take precedence. */
-    private CompletionStage<Contents> probe(GroupId group, int generation) {
-        CompletableFuture<Contents> probed = new CompletableFuture<>();
-        environment.spawn(
-                JournalProbe.ofEntries(LogStore.persistenceId(group, self, generation), probed),
-                "uitto-probe-" + environment.nextIncarnation());
-        return probed.thenCompose(contents -> contents == Contents.DELETED || contents == Contents.PART
-                ? probe(group, generation + 1).thenApply(later -> later == Contents.EVENTS ? later : contents)
-                : completedFuture(contents));
+    private CompletionStage<Contents> probe(GroupId group) {
+        return JournalProbe.ofLog(environment, group, _ -> {});
     }
 }

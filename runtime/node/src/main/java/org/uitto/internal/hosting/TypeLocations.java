@@ -5,6 +5,7 @@ import java.util.concurrent.CompletionStage;
 import org.uitto.internal.census.NodeCensus;
 import org.uitto.log.GroupId;
 import org.uitto.node.Contact;
+import org.uitto.replicated.ReplicaStatus;
 
 /**
  * Tells hosting where the entity types live, so that no group starts empty while a shared log has its type.
@@ -40,9 +41,11 @@ public interface TypeLocations {
 
     /**
      * Returns why this node is not ready. A new type that waits for other nodes is no reason, because a rolling update
-     * must continue.
+     * must continue. That does not apply to a log that has bootstrapped since this node started, because all its members then have a release with it.
+     *
+     * @param starting the replicas of a node that has not been ready yet; otherwise empty
      */
-    List<String> obstacles();
+    List<String> obstacles(List<ReplicaStatus> starting);
 
     /** Returns whether this node runs {@code group} as a shared log. */
     boolean runsLog(GroupId group);

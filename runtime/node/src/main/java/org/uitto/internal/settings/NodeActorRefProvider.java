@@ -34,6 +34,10 @@ public final class NodeActorRefProvider extends RemoteActorRefProvider {
         return Logging.getLogger(eventStream(), RemoteActorRefProvider.class);
     }
 
+    /** Pekko warns at each start without Pekko Cluster. Its warning for each remote watch that it drops remains. */
+    @Override
+    public void warnIfUseUnsafeWithoutCluster() {}
+
     private static ActorSystem.Settings completed(ActorSystem.Settings settings, DynamicAccess dynamicAccess) {
         PekkoVersionCheck.run(dynamicAccess.classLoader());
         Config complete = NodeConfig.complete(settings.config());

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.uitto.backup.internal.SliceOwners;
 import org.uitto.internal.census.Census;
@@ -46,6 +47,12 @@ final class NewTypeSearch {
     /** The logs of which any census has shown data. */
     private final Set<GroupId> logsWithData = new HashSet<>();
 
+    /** The logs that no node had data of when this node started them. */
+    private final Set<GroupId> startedEmpty = ConcurrentHashMap.newKeySet();
+
+    /** Whether any census has shown data. */
+    private boolean hasClusterData;
+
     NewTypeSearch(
             NodeEnvironment environment,
             TypePlacement placement,
@@ -73,6 +80,11 @@ final class NewTypeSearch {
                 .map(part -> "the type was moved, and " + aliases.resolve(part) + " has it as " + part
                         + ". But no node that replies has its first group, which records that move. Start a node that has "
                         + placed.group() + ", or restore a backup. To give up the type's entities, retire it");
+    }
+
+    /** For any thread. */
+    boolean hasStartedEmpty(GroupId log) {
+        return startedEmpty.contains(log);
     }
 
     boolean hasSeenData(GroupId log) {
@@ -107,6 +119,7 @@ final class NewTypeSearch {
 
     private void onCensus(List<PlacedType> asked, PlacementCensus found, boolean isComplete) {
         seenLogs = found.logs();
+        hasClusterData |= found.census().hasData();
         seenLogs.stream().filter(found::hasData).forEach(logsWithData::add);
         Set<GroupId> existing = new TreeSet<>(placement.logs().listed());
         existing.addAll(remoteLogs.announced());
@@ -142,7 +155,11 @@ final class NewTypeSearch {
                 obstacle = Optional.of("the leader of the log has not reported its types");
             }
             obstacle = obstacle.or(() -> lostFirstGroup(placed)); // A read may have ended meanwhile.
-            obstacle.ifPresentOrElse(reason -> reportWaiting(placed, reason), () -> ready.add(placed));
+            boolean awaitsFirstStart =
+                    !hasClusterData && !found.census().unresponsive().isEmpty();
+            obstacle.ifPresentOrElse(
+                    reason -> reportWaiting(placed, placement.bootstrapRefusal().orElse(reason), awaitsFirstStart),
+                    () -> ready.add(placed));
         }
         // Only the leader continues, because the complete census is expensive in a large cluster.
         ready.removeIf(placed -> !found.census()
@@ -200,6 +217,9 @@ final class NewTypeSearch {
         }
         if (!placement.logs().isStarted(log)) {
             startDelaysNanos.put(log, environment.nanoTime() - placed.sinceNanos);
+            if (!found.hasData(log)) {
+                startedEmpty.add(log);
+            }
         }
         placement.logs().start(log);
         if (!found.hasData(log)) {
@@ -224,12 +244,22 @@ final class NewTypeSearch {
                 : Optional.of("one of " + others + " may have it, and has no leader. Start its members, or retire it");
     }
 
-    private void reportWaiting(PlacedType placed, String reason) {
+    /**
+     * Warns only of a reason that lasts, because every new type passes through several.
+     *
+     * @param awaitsFirstStart whether the nodes of a new cluster are still being started, which may take minutes by hand
+     */
+    private void reportWaiting(PlacedType placed, String reason, boolean awaitsFirstStart) {
         String text =
                 placed.group() + " is not added to " + placed.log() + " yet, so its commands wait: " + reason + ".";
         lookup.setWaiting(placed.group(), Optional.of(text));
-        if ((placed.refusal != null || environment.nanoTime() - placed.sinceNanos >= WARNING_DELAY.toNanos())
-                && !reason.equals(placed.warning)) {
+        placed.waitReason = reason;
+        if (awaitsFirstStart) {
+            placed.waitsSinceNanos.clear();
+        }
+        long nowNanos = environment.nanoTime();
+        long waitedNanos = nowNanos - placed.waitsSinceNanos.computeIfAbsent(reason, _ -> nowNanos);
+        if ((placed.refusal != null || waitedNanos >= WARNING_DELAY.toNanos()) && !reason.equals(placed.warning)) {
             placed.warning = reason;
             environment.log().warn("{}", text);
         }

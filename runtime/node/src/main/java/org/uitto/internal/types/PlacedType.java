@@ -1,5 +1,7 @@
 package org.uitto.internal.types;
 
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.GroupId;
 
@@ -32,6 +34,12 @@ final class PlacedType {
 
     /** Why its configured log cannot take it; null if it may. */
     volatile @Nullable String refusal;
+
+    /** What it last waited for as a new type. */
+    volatile String waitReason = "the node is starting the log";
+
+    /** When each reason to wait was first found. */
+    final Map<String, Long> waitsSinceNanos = new HashMap<>();
 
     String warning = "";
     volatile boolean hasWarnedOfLoss;

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
@@ -36,6 +37,7 @@ import org.uitto.internal.registry.GroupInventory;
 import org.uitto.internal.types.PlacedType.Phase;
 import org.uitto.log.GroupId;
 import org.uitto.node.Contact;
+import org.uitto.replicated.ReplicaStatus;
 
 /**
  * Finds out where each entity type of this node lives, and runs it there: in its own groups, or in a shared log. The
@@ -248,14 +250,31 @@ public final class TypePlacement implements TypeLocations {
     }
 
     @Override
-    public List<String> obstacles() {
+    public List<String> obstacles(List<ReplicaStatus> starting) {
+        Predicate<GroupId> isNewLog = log -> search.hasStartedEmpty(log)
+                && starting.stream()
+                        .map(ReplicaStatus::group)
+                        .anyMatch(replica ->
+                                replica.group().equals(log) && replica.lastLog().index() > 0);
         return types.values().stream()
-                .filter(placed -> placed.phase == Phase.READING
-                        || placed.phase == Phase.SEARCHING
-                        || (placed.phase == Phase.NEW && placed.refusal != null))
-                .map(placed -> placed.group() + ": "
-                        + Objects.requireNonNullElse(placed.refusal, "the node is still looking for its data") + ".")
+                .flatMap(placed ->
+                        obstacleOf(placed, isNewLog).map(reason -> placed.group() + ": " + reason + ".").stream())
                 .toList();
+    }
+
+    private static Optional<String> obstacleOf(PlacedType placed, Predicate<GroupId> isNewLog) {
+        return switch (placed.phase) {
+            case READING, SEARCHING -> Optional.of("the node is still looking for its data");
+            case NEW ->
+                Optional.ofNullable(placed.refusal)
+                        .or(() -> Optional.of("it is not added to " + placed.log() + " yet: " + placed.waitReason)
+                                .filter(_ -> isNewLog.test(placed.log())));
+            case UNCONFIRMED, MOVING, OWN, SHARED -> Optional.empty();
+        };
+    }
+
+    Optional<String> bootstrapRefusal() {
+        return hosting.get().bootstrapRefusal();
     }
 
     @Override

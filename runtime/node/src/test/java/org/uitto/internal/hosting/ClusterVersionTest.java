@@ -26,22 +26,22 @@ class ClusterVersionTest {
 
     @Test
     void aRecordMakesTheLogsUnnecessary() {
-        assertEquals(PENDING, version.orElse(4));
+        assertEquals(PENDING, version.orElse(() -> 4));
 
         version.onRecord(2);
 
-        assertEquals(2, version.orElse(4));
+        assertEquals(2, version.orElse(() -> 4));
     }
 
     @Test
     void waitsForAllStoredLogsAndTakesTheHighestVersion() {
         version.onNoRecord(Optional.of(Set.of(NEW, LOADING, QUEUED)));
         version.onLoaded(LOADING, 1);
-        assertEquals(PENDING, version.orElse(4));
+        assertEquals(PENDING, version.orElse(() -> 4));
 
         version.onLoaded(QUEUED, 3);
 
-        assertEquals(3, version.orElse(4));
+        assertEquals(3, version.orElse(() -> 4));
         assertEquals(List.of(3), saved);
     }
 
@@ -51,24 +51,24 @@ class ClusterVersionTest {
 
         version.onUnreadable(LOADING);
 
-        assertEquals(1, version.orElse(4));
+        assertEquals(1, version.orElse(() -> 4));
     }
 
     @Test
     void withoutAListOfLogsWaitsOnlyForReplicasWithAStartPermit() {
         version.onNoRecord(Optional.empty());
-        assertEquals(PENDING, version.orElse(4));
+        assertEquals(PENDING, version.orElse(() -> 4));
 
         version.onLoaded(LOADING, 0);
 
-        assertEquals(4, version.orElse(4));
+        assertEquals(4, version.orElse(() -> 4));
     }
 
     @Test
     void aFailedJournalIsNotTakenForANewCluster() {
         version.onJournalFailure();
-        assertEquals(1, version.orElse(4));
+        assertEquals(1, version.orElse(() -> 4));
         version.onLoaded(LOADING, 3);
-        assertEquals(3, version.orElse(4));
+        assertEquals(3, version.orElse(() -> 4));
     }
 }

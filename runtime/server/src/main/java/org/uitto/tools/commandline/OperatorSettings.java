@@ -32,7 +32,7 @@ final class OperatorSettings {
 
     /** Settings that name the application's classes or dispatchers, or that concern only its own process. */
     private static final Pattern OF_THE_APPLICATION = Pattern.compile(
-            "pekko\\.(actor|extensions|library-extensions|loggers|coordinated-shutdown|persistence\\.dispatchers|remote\\.deployment"
+            "pekko\\.(actor|extensions|library-extensions|loggers|use-slf4j|coordinated-shutdown|persistence\\.dispatchers|remote\\.deployment"
                     + "|remote\\.artery\\.advanced\\.instruments|persistence\\.[a-z-]+\\.auto-start-[a-z-]+)(\\..*)?"
                     + "|uitto\\.(event-loop|callback-dispatcher|kryo\\.(?!limits\\.|describe-messages)).*"
                     + "|.*\\.event-adapter(s|-bindings)\\..*");

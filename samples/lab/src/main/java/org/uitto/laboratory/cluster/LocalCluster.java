@@ -140,13 +140,15 @@ public final class LocalCluster implements AutoCloseable {
             pages.put(node, options.placement().hostOf(node) + ":" + ports.next());
             services.put(node, options.placement().hostOf(node) + ":" + ports.next());
         }
-        // Nodes of earlier releases read these files too, and lack uitto.conf or the provider that it selects.
+        // Nodes of earlier releases read these files too, and lack uitto.conf or the classes that it selects.
         Files.writeString(
                 folder.resolve("cluster.conf"),
                 resource("config/cluster.conf")
                         .replace(
                                 "include required(classpath(\"uitto.conf\"))",
-                                resource("uitto.conf") + "pekko.actor.provider = remote" + networkSettings()));
+                                resource("uitto.conf")
+                                        + "pekko { actor.provider = remote, loggers = [\"org.apache.pekko.event.slf4j.Slf4jLogger\"] }"
+                                        + networkSettings()));
         Map<String, String> first = new LinkedHashMap<>(contacts);
         options.joining().forEach(first::remove);
         String points =

@@ -14,9 +14,11 @@ VOLUME /data
 ENV UITTO_DATA_DIRECTORY=/data SERVER_ADDRESS=0.0.0.0
 EXPOSE 7351 8081
 
-# These shorten the warm-up on up to four cores, with JDK 17 and 25. Uitto's config/small-machine.options explains them.
+# These shorten the warm-up on up to four cores. Uitto's config/small-machine.options explains them.
 ENV JDK_JAVA_OPTIONS="-XX:MaxInlineLevel=5 -XX:InlineSmallCode=500 -XX:FreqInlineSize=80 -XX:CompileThresholdScaling=0.15 \
     -XX:MaxGCPauseMillis=40 -XX:+UseTransparentHugePages"
+# Compact headers save about 9 % of the heap. Pekko and Kryo use sun.misc.Unsafe, and the disk store loads a native library.
+ENV JDK_JAVA_OPTIONS="$JDK_JAVA_OPTIONS -XX:+UseCompactObjectHeaders --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED"
 
 # Java receives SIGTERM itself, and transfers leadership before it exits. A restarted container may have a new address.
 ENTRYPOINT ["java", "-XX:MaxRAMPercentage=50", "-Dsun.net.inetaddr.ttl=5", "-jar", "/opt/tickets.jar"]

@@ -170,14 +170,15 @@ class OperateTest {
 
     /**
      * Creates a fake JVM that records its first argument and runs the shell command {@code archiving} instead of
-     * writing a class data sharing (CDS) archive.
+     * writing an ahead-of-time cache.
      */
     private String fakeJava(String archiving) throws IOException {
         Path java = Files.createDirectories(folder.resolve("jdk/bin")).resolve("java");
         Files.writeString(java, """
                 #!/bin/sh
+                [ "$1" != -fullversion ] || exec echo 'openjdk full version "25+36"'
                 echo "$1" >> "%s"
-                case "$1" in *ArchiveClassesAtExit*) archive=${1#*=}; %s; esac
+                case "$1" in *AOTCacheOutput*) archive=${1#*=}; %s; esac
                 echo "all is well"
                 """.formatted(folder.resolve("calls"), archiving));
         assertTrue(java.toFile().setExecutable(true));
@@ -195,19 +196,19 @@ class OperateTest {
     }
 
     @Test
-    void theFirstStatusCreatesACdsArchiveForLaterRuns() throws Exception {
+    void theFirstStatusCreatesAnAotCacheForLaterRuns() throws Exception {
         assertEquals("""
                 -XX:+UseSerialGC
-                -XX:ArchiveClassesAtExit
-                -XX:SharedArchiveFile
+                -XX:AOTCacheOutput
+                -XX:AOTCache
                 """, callsOf(fakeJava("echo learnt > \"$archive\"")));
     }
 
     @Test
-    void statusWorksWhenTheCdsArchiveCannotBeWritten() throws Exception {
+    void statusWorksWhenTheAotCacheCannotBeWritten() throws Exception {
         assertEquals("""
                 -XX:+UseSerialGC
-                -XX:ArchiveClassesAtExit
+                -XX:AOTCacheOutput
                 -XX:+UseSerialGC
                 """, callsOf(fakeJava("echo half > \"$archive\"; echo disk full; exit 1")));
         try (Stream<Path> kept = Files.list(folder.resolve("uitto"))) {

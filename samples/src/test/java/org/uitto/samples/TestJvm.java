@@ -7,8 +7,8 @@ import org.uitto.laboratory.cluster.LocalCluster;
 
 /** Command lines for short-lived processes, with the start-up options and class data archive of this module's pom.xml. */
 public final class TestJvm {
-    /** Keeps the warning of JDK 25 about Pekko out of a process's output. Unlike the JVM option, JDK 17 accepts it. */
-    public static final String ALLOW_UNSAFE = "-Dsun.misc.unsafe.memory.access=allow";
+    /** Keeps the JVM's warning about Pekko out of a process's output. */
+    public static final String ALLOW_UNSAFE = "--sun-misc-unsafe-memory-access=allow";
 
     private TestJvm() {}
 

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code train}: the training run from which the JVM creates a class data archive or an ahead-of-time cache. */
+/** {@code train}: the training run from which the JVM creates an ahead-of-time cache. */
 @Command(
         name = "train",
         description = "Runs three temporary nodes and a client in this process, on loopback, and sends them commands."

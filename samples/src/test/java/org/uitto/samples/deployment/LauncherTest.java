@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code config/uitto-java} with a script in place of the JVM. {@link TrainingTest} uses a real one. */
 @Timeout(60)
@@ -44,7 +44,7 @@ class LauncherTest {
                     *" -cp "*)
                         echo "training with [${JDK_JAVA_OPTIONS:-}] $*" >> trainings
                         for word; do
-                            case $word in -XX:AOTCacheOutput=* | -XX:ArchiveClassesAtExit=*) echo classes > "${word#*=}" ;; esac
+                            case $word in -XX:AOTCacheOutput=*) echo classes > "${word#*=}" ;; esac
                         done
                         echo the end of the training
                         exit "${TRAINING_EXIT:-0}" ;;
@@ -99,15 +99,27 @@ class LauncherTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"17.0.15+6, -XX:SharedArchiveFile", "25+36, -XX:AOTCache"})
-    void usesTheKindOfCacheThatTheJdkSupports(String version, String option) throws Exception {
-        environment.put("VERSION", version);
-
+    @Test
+    void trainsAndStartsWithTheSameObjectLayout() throws Exception {
         assertEquals(0, train().exitCode());
 
-        assertTrue(start().contains("\n" + option + "=my cache/node-"));
+        assertTrue(start().contains("\n-XX:AOTCache=my cache/node-"));
         assertEquals(List.of("node-N.cache"), cached());
+        for (String option : List.of("-XX:+UseCompactObjectHeaders", "--sun-misc-unsafe-memory-access=allow")) {
+            assertTrue(start().contains(option), option);
+            assertTrue(Files.readString(folder.resolve("trainings")).contains(option), option);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1.8.0_452-b09", "17.0.15+6", "24+36"})
+    void refusesAnOlderJdk(String version) throws Exception {
+        environment.put("VERSION", version);
+
+        Result result = launch("-jar", "my app.jar");
+
+        assertEquals(3, result.exitCode());
+        assertTrue(result.output().contains(version + "\". Install JDK 25 or later"), result.output());
     }
 
     @Test

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.samples.Certificates;
-import org.uitto.samples.TestJvm;
 
 /** {@code docs/guide/getting-started.md} works as written: its files are compiled, and its nodes run. */
 @Timeout(300)
@@ -120,6 +119,7 @@ class GettingStartedTest {
             try {
                 assertEquals(balance, Tutorial.deposit(node, output("single"), 100));
                 assertFalse(read("single").contains("@KeepEvents"), () -> read("single"));
+                assertFalse(read("single").contains("WARNING:"), () -> read("single"));
                 assertFalse(read("single").contains("SLF4J"), () -> read("single"));
             } finally {
                 node.destroyForcibly().waitFor();
@@ -230,7 +230,7 @@ class GettingStartedTest {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         List<String> arguments = new ArrayList<>(List.of(
                 "--release",
-                "17",
+                "25",
                 "-cp",
                 System.getProperty("java.class.path", ""),
                 "-d",
@@ -264,7 +264,7 @@ class GettingStartedTest {
                 Path.of(System.getProperty("java.home", ""), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
-                TestJvm.ALLOW_UNSAFE,
+                "@.mvn/jvm.config",
                 "-cp",
                 classPath));
         command.addAll(List.of(main));

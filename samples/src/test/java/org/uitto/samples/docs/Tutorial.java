@@ -22,7 +22,7 @@ final class Tutorial {
     static final String PAGE = "docs/guide/getting-started.md";
 
     private static final Pattern FILE = Pattern.compile(
-            "`(pom\\.xml|src/[^`]+)`[^\\n]*\\n(?:[^`\\n][^\\n]*\\n)*\\n(?:<!--[^\\n]*-->\\n)?```[a-z]+\\n(.*?)```",
+            "`(pom\\.xml|\\.mvn/jvm\\.config|src/[^`]+)`[^\\n]*\\n(?:[^`\\n][^\\n]*\\n)*\\n(?:<!--[^\\n]*-->\\n)?```[a-z]+\\n(.*?)```",
             Pattern.DOTALL);
 
     private static final Pattern PORT = Pattern.compile("735\\d");

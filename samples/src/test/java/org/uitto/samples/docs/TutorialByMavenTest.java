@@ -2,6 +2,7 @@ package org.uitto.samples.docs;
 
 import static java.nio.file.StandardOpenOption.APPEND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -57,6 +58,7 @@ class TutorialByMavenTest {
         tutorial.writeTo(project);
         String tests = maven.run(project, "mvn test");
         assertTrue(tests.contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0"), tests);
+        assertFalse(tests.contains("WARNING:"), tests);
         assertTrue(
                 DocumentedCommand.pattern(
                                 Block.with(Tutorial.PAGE, "nothing is wrong").text())
@@ -125,6 +127,8 @@ class TutorialByMavenTest {
             }
             for (int i = 0; i < nodes.size(); i++) {
                 assertEquals("The balance is " + (i + 1) * 100, Tutorial.deposit(nodes.get(i), terminals.get(i), 100));
+                String output = MavenSandbox.read(terminals.get(i));
+                assertFalse(output.contains("WARNING:"), output);
             }
         } finally {
             for (Process node : nodes) {

@@ -7,7 +7,6 @@ import com.typesafe.config.ConfigValueFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
@@ -187,10 +186,6 @@ public final class SqlCommand extends ClusterCommand {
     }
 
     private void printLine(String line) {
-        if (csv && !Charset.defaultCharset().newEncoder().canEncode(line)) {
-            throw new SqlFailure(
-                    "The result has a character that this locale cannot encode. Set LC_ALL=C.UTF-8, or use --output.");
-        }
         LinePrinter.value(out(), line);
         LinePrinter.checkOpen(out());
     }

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.math.BigDecimal;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -18,10 +17,10 @@ import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.tools.sql.SqlDatabase.Field;
 import org.uitto.tools.terminal.LineEscaper;
+import org.uitto.tools.terminal.TextTable;
 
 /** Prints the result of one query, line by line. Not thread-safe. */
 public final class ResultPrinter {
@@ -56,7 +55,7 @@ public final class ResultPrinter {
     private final boolean[] isNumber;
     private final Consumer<String> lines;
     private final List<List<String>> measured = new ArrayList<>();
-    private int @Nullable [] widths;
+    private @Nullable TextTable table;
     private long rowCount;
 
     /** @param lines receives each line without its end. Only a quoted cell of CSV contains control characters */
@@ -65,15 +64,12 @@ public final class ResultPrinter {
         this.fields = fields;
         this.lines = lines;
         this.isNumber = new boolean[fields.size()];
-        Arrays.stream(indexes()).forEach(i -> isNumber[i] = fields.get(i).isNumber());
+        IntStream.range(0, fields.size())
+                .forEach(i -> isNumber[i] = fields.get(i).isNumber());
         if (format == Format.JSON && fields.stream().map(Field::name).distinct().count() < fields.size()) {
             throw new SqlFailure(
                     "Two columns have the same name, which a JSON object cannot hold. Rename one with AS.");
         }
-    }
-
-    private int[] indexes() {
-        return IntStream.range(0, fields.size()).toArray();
     }
 
     private String join(String separator, IntFunction<String> cell) {
@@ -158,30 +154,17 @@ public final class ResultPrinter {
     }
 
     private void printMeasured() {
-        if (widths == null) {
-            List<String> names = fields.stream()
+        if (table == null) {
+            measured.addFirst(fields.stream()
                     .map(field -> LineEscaper.ofData(field.name()))
-                    .toList();
-            int[] found = Arrays.stream(indexes())
-                    .map(i -> Stream.concat(Stream.of(names), measured.stream())
-                            .mapToInt(row -> Math.min(MAX_WIDTH, row.get(i).length()))
-                            .max()
-                            .orElseThrow())
-                    .toArray();
-            widths = found;
-            printAligned(names, found);
-            lines.accept(join("  ", i -> "-".repeat(found[i])));
+                    .toList());
+            table = new TextTable(measured, MAX_WIDTH, column -> isNumber[column]);
+            lines.accept(table.line(measured.removeFirst()));
+            lines.accept(table.rule());
         }
         for (List<String> row : measured) {
-            printAligned(row, widths);
+            lines.accept(table.line(row));
         }
         measured.clear();
-    }
-
-    private void printAligned(List<String> row, int[] sizes) {
-        lines.accept(join("  ", i -> {
-            String padding = " ".repeat(Math.max(0, sizes[i] - row.get(i).length()));
-            return isNumber[i] ? padding + row.get(i) : i == sizes.length - 1 ? row.get(i) : row.get(i) + padding;
-        }));
     }
 }

@@ -92,6 +92,11 @@ public final class EntityStore implements StateStore<EntityTable> {
     }
 
     @Override
+    public List<Runnable> checksOfViews() {
+        return views.nextCheck().stream().toList();
+    }
+
+    @Override
     public void compareViews(byte[] own, byte[] other, String source) {
         views.compare(own, other, source);
     }

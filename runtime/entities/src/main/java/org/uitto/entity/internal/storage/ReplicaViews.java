@@ -1,6 +1,7 @@
 package org.uitto.entity.internal.storage;
 
 import java.util.List;
+import java.util.Optional;
 import org.uitto.replicated.ViewStatus;
 import org.uitto.replicated.internal.machine.StateStore;
 
@@ -14,6 +15,8 @@ public interface ReplicaViews {
     List<ViewStatus> statuses();
 
     byte[] checksums(EntityTable table);
+
+    Optional<Runnable> nextCheck();
 
     void compare(byte[] own, byte[] other, String source);
 

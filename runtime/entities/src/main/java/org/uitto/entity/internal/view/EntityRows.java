@@ -1,6 +1,7 @@
 package org.uitto.entity.internal.view;
 
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.RestingValue;
 
@@ -25,6 +26,15 @@ public record EntityRows(
     /** Returns the index of the row with an equal key; negative if there is none. */
     public int indexOf(byte[] key) {
         return Arrays.binarySearch(keys, key, Arrays::compareUnsigned);
+    }
+
+    /** Returns the value of the row with an equal key, which must exist. */
+    public RestingValue valueAt(byte[] key) {
+        return values[indexOf(key)];
+    }
+
+    public List<byte[]> keysIn(ViewKeys view) {
+        return Arrays.stream(keys).filter(view::contains).toList();
     }
 
     public int countIn(ViewKeys view) {

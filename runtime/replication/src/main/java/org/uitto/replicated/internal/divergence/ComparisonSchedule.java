@@ -74,6 +74,11 @@ final class ComparisonSchedule {
         return costNanos;
     }
 
+    /** Returns the CPU time of some tasks that each do a bounded amount of work. */
+    static long plausibleCost(long elapsedNanos, int taskCount) {
+        return Math.min(elapsedNanos, taskCount * PLAUSIBLE_NANOS);
+    }
+
     /** Records the CPU time that a comparison took on this node. */
     void recordCost(long nanos, long nowNanos) {
         notBeforeNanos = Math.max(notBeforeNanos, nowNanos + SHARE * nanos);

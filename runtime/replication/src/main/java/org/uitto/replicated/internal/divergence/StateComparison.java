@@ -25,6 +25,7 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.Payloads;
 import org.uitto.replicated.internal.machine.Slices;
+import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage;
@@ -86,6 +87,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
     private long seenIndex;
     private long seenNoOps;
     private boolean isComputing;
+    private boolean isCheckingViews;
     private boolean hasLoggedFailure;
     private boolean hasLoggedReleases;
 
@@ -247,6 +249,8 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
             entry = Optional.of(Payloads.single(EntryKind.NO_OP, metadata()));
         } else if (isProposing && leads) { // The only member is its own majority.
             repair.onVerdict(new ComparisonResult(applied.index(), Verdict.ALIKE, List.of()));
+            schedule.onStarted(budget.nowNanos());
+            checkViews();
         }
         isProposing = false;
         return entry;
@@ -336,12 +340,35 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
         ActorRef<ReplicaInput> replica = context.getSelf();
         BiConsumer<StateChecksum, byte[]> ofViews = (state, checksums) -> replica.tell(new ReplicaInput.RunTask(
                 () -> views.onComputed(proposer, new ChecksumReport(self, index, state), checksums)));
+        replica.tell(new ReplicaInput.RunTask(this::checkViews)); // The views follow the state after this step.
         Sample sample = new Sample(index, proposer, applied.version().checksum(sampleNumber, ofViews));
         if (isComputing) {
             queued = sample;
         } else {
             computeChecksum(sample);
         }
+    }
+
+    /** Compares the rows that this replica serves with their functions, which needs no other member. */
+    private void checkViews() {
+        List<Runnable> checks = isCheckingViews
+                ? List.of()
+                : applied.store().map(StateStore::checksOfViews).orElse(List.of());
+        if (checks.isEmpty()) {
+            return;
+        }
+        isCheckingViews = true;
+        ActorRef<ReplicaInput> replica = context.getSelf();
+        context.getSystem().dispatchers().lookup(DispatcherSelector.blocking()).execute(() -> {
+            long startNanos = budget.nowNanos();
+            checks.forEach(Runnable::run);
+            long costNanos = ComparisonSchedule.plausibleCost(budget.nowNanos() - startNanos, checks.size());
+            replica.tell(new ReplicaInput.RunTask(() -> {
+                isCheckingViews = false;
+                budget.spend(costNanos);
+                schedule.recordCost(costNanos, budget.nowNanos());
+            }));
+        });
     }
 
     private void computeChecksum(Sample sample) {

@@ -138,6 +138,12 @@ public interface StateStore<State> {
     byte[] checksumsOfViews(State state);
 
     /**
+     * Returns tasks that compare some of the served rows with their functions, and disable the views that differ. They
+     * block, and each must run once before the next call.
+     */
+    List<Runnable> checksOfViews();
+
+    /**
      * Disables the views whose functions are not those of another process.
      *
      * @param source where the other checksums are from, in words

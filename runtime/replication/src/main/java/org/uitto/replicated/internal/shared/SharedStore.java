@@ -238,6 +238,13 @@ final class SharedStore implements StateStore<SharedState> {
     }
 
     @Override
+    public List<Runnable> checksOfViews() {
+        List<Runnable> all = new ArrayList<>();
+        runners.forEach(runners.committed(), (runner, _) -> all.addAll(runner.store.checksOfViews()));
+        return all;
+    }
+
+    @Override
     public void compareViews(byte[] own, byte[] other, String source) {
         Map<String, byte[]> ofOther = BytesByPart.split(other);
         BytesByPart.split(own).forEach((part, checksums) -> {

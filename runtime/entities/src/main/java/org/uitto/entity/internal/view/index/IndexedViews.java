@@ -1,6 +1,7 @@
 package org.uitto.entity.internal.view.index;
 
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.storage.DiskStore;
@@ -68,6 +69,11 @@ public final class IndexedViews implements ReplicaViews {
             ApplicationExceptionPolicy.contain(e); // A class that rejects its bytes must not prevent a comparison.
             return new byte[0];
         }
+    }
+
+    @Override
+    public Optional<Runnable> nextCheck() {
+        return index == null ? Optional.empty() : index.nextCheck();
     }
 
     @Override

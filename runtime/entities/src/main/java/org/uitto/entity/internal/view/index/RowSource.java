@@ -2,6 +2,7 @@ package org.uitto.entity.internal.view.index;
 
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.entity.internal.storage.StoredEntityCodec;
+import org.uitto.entity.internal.view.EntityRows;
 import org.uitto.entity.internal.view.ViewKeys;
 import org.uitto.kryo.StoredValue;
 import org.uitto.store.internal.StoreView;
@@ -68,6 +70,15 @@ record RowSource(
             }
         }
         merge.visitRecentUpTo(isDescending ? from : until);
+    }
+
+    /** Returns the keys of an entity's rows in a view, in ascending order. Blocks if there is a store. */
+    List<byte[]> keysOf(ViewKeys view, String entityId) {
+        int slice = key.sliceOf(entityId);
+        EntityRows rows = recent.byEntity().find(slice, entityId);
+        return rows != null
+                ? rows.keysIn(view)
+                : StoredView.keysIn(stored == null ? null : stored.get(view.entityKey(slice, entityId)));
     }
 
     RowSource withSeekCache(ViewState view) {

@@ -91,7 +91,7 @@ final class StoredRowCounts {
     /** Adjusts the counts for an entity whose stored rows are being replaced. */
     synchronized void onReplaced(int slice, List<byte[]> oldKeys, EntityRows rows) {
         if (slices.contains(slice)) {
-            keysOf(rows).forEach(key -> adjust(key, 1));
+            rows.keysIn(keys).forEach(key -> adjust(key, 1));
             oldKeys.forEach(key -> adjust(key, -1));
         }
     }
@@ -194,10 +194,7 @@ final class StoredRowCounts {
         EntityRows rows = recent.find(id);
         return rows == null
                 ? StoredView.keysIn(Objects.requireNonNull(version).get(keys.entityKey(slice, id)))
-                : keysOf(rows);
+                : rows.keysIn(keys);
     }
 
-    private List<byte[]> keysOf(EntityRows rows) {
-        return Arrays.stream(rows.keys()).filter(keys::contains).toList();
-    }
 }

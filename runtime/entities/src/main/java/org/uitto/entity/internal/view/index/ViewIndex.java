@@ -19,6 +19,7 @@ import org.uitto.entity.internal.storage.DiskStore;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityStore;
 import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.storage.HeldRecords;
 import org.uitto.entity.internal.storage.RecordChange;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.entity.internal.storage.StoredEntity;
@@ -36,6 +37,7 @@ import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
+import org.uitto.store.internal.StoreView;
 
 /**
  * The views of one replica, from a snapshot until another is restored. They follow the committed state, and are no part of it. Belongs to
@@ -57,6 +59,7 @@ public final class ViewIndex implements RecordChange.Reader {
     private final EntityStore.Host host;
     final List<ViewState> views;
     private final StoredValue noValue;
+    private final ServedRowCheck servedRows;
 
     /** Null until the group has protocol version 5, and after {@link #close}. */
     private @Nullable ViewBuilder builder;
@@ -86,6 +89,7 @@ public final class ViewIndex implements RecordChange.Reader {
         this.setup = Objects.requireNonNull(context.storage());
         this.host = host;
         this.noValue = StoredValue.of(functions.valueOf(""));
+        this.servedRows = new ServedRowCheck(this);
         this.unwritten = new UnwrittenRows(key);
         this.store = initial.isOnDisk() ? initial.disk().store() : null;
         this.views = store == null
@@ -242,6 +246,22 @@ public final class ViewIndex implements RecordChange.Reader {
     /** Like {@link #committedRows} on any thread, but without the latest changes. */
     ViewRows recentRows() {
         return store == null ? rows : unwritten.lastSnapshot().get();
+    }
+
+    /** Returns the rows of a held state. {@code stored} is that of {@link HeldRecords#read}. Thread-safe. */
+    RowSource sourceOf(ViewRows recent, HeldRecords records, @Nullable StoreView stored) {
+        return new RowSource(
+                key, records.table().rangeOrAll(), recent, stored == null, stored, store == null ? null : store.codec);
+    }
+
+    /** Returns the next run of the {@link ServedRowCheck}, unless no view has rows that its function must return. */
+    Optional<Runnable> nextCheck() {
+        List<ViewState> served = views.stream()
+                .filter(view -> view.isReady && (store == null || view.isChecked) && !view.hasDifference())
+                .toList();
+        return builder == null || served.isEmpty() || committed.count() == 0
+                ? Optional.empty()
+                : Optional.of(servedRows.prepare(served));
     }
 
     /** Runs a query on all rows of the group; on another thread with the disk store. */

@@ -58,6 +58,9 @@ final class ViewState {
     /** The running replicas whose function returns other rows, in words. Queries fail while there are any. */
     private final Set<String> differingSources = new ConcurrentSkipListSet<>();
 
+    /** Why the function is known to depend on more than its arguments; null if it is not. Queries then fail. */
+    private volatile @Nullable String nondeterminism;
+
     ViewState(View<?, ?> view) {
         this.view = view;
         this.keys = ViewKeys.of(view);
@@ -70,16 +73,30 @@ final class ViewState {
         }
     }
 
+    /** Records that the function now returns other rows for an unchanged entity than this replica serves. */
+    void onChangedRows(String entityId) {
+        if (nondeterminism == null) {
+            nondeterminism = "is disabled, because its function now returns other rows for the unchanged entity \""
+                    + printable(entityId) + "\". It must not depend on the clock, a setting, a random value or the order of a set."
+                    + " Put a time into the key, and pass the present time as a bound of the query";
+            LOG.error("{} {}. See UittoViewFailed in docs/operate/runbook.md.", view, nondeterminism);
+        }
+    }
+
+    private static String printable(String entityId) {
+        return entityId.replaceAll("\\p{Cntrl}", " ");
+    }
+
     void forgetDifference(String source) {
         differingSources.remove(source);
     }
 
     boolean hasDifference() {
-        return !differingSources.isEmpty();
+        return nondeterminism != null || !differingSources.isEmpty();
     }
 
     Optional<String> difference() {
-        return differingSources.stream().findFirst().map(ViewState::describeDifference);
+        return Optional.ofNullable(nondeterminism).or(() -> differingSources.stream().findFirst().map(ViewState::describeDifference));
     }
 
     private static String describeDifference(String source) {
@@ -96,7 +113,7 @@ final class ViewState {
         return failureRows(source, new byte[0], 1).stream()
                 .findFirst()
                 .map(row -> "is disabled, because the rows of entity \""
-                        + row.entityId().replaceAll("\\p{Cntrl}", " ") + "\" cannot be computed: "
+                        + printable(row.entityId()) + "\" cannot be computed: "
                         + reasonIn(row.value(), codec));
     }
 

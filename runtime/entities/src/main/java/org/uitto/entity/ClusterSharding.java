@@ -249,9 +249,8 @@ public final class ClusterSharding implements Extension {
     }
 
     /**
-     * Reads many records at once, as {@code Records.list} and {@code Records.all} do for a long result. Each group is
-     * read at one moment. Prefer those methods, which also succeed if a node fails meanwhile, and before protocol
-     * version 8.
+     * Reads many records from one moment of each group. Prefer {@code Records.list} and {@code Records.all}, which are
+     * faster for a short result, and start again if a node fails meanwhile.
      *
      * @param query selects and orders the records; empty for all, in the order of their ids
      * @throws IllegalStateException if the query has {@code skip} or {@code skipFailed}

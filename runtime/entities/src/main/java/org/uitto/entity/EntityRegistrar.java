@@ -131,6 +131,10 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(ViewRange.class, 977);
         registrations.register(Column.class, 978);
         registrations.register(ScanMessage.StatePage.class, 979);
+        registrations.register(ScanMessage.GetRecords.class, 980);
+        registrations.register(ScanMessage.ListRecords.class, 981);
+        registrations.register(ScanMessage.CountRows.class, 982);
+        registrations.register(ScanMessage.Listed.class, 983);
         registrations.register(
                 entityRefClass(),
                 499,

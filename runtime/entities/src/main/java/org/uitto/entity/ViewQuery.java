@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -186,6 +187,16 @@ public final class ViewQuery<Value> {
         return range;
     }
 
+    /**
+     * Reads the records of the selected rows; empty before protocol version 9. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public CompletionStage<Optional<Map<String, Object>>> records(Duration timeout) {
+        return reader.records(range, skipCount, options, timeout);
+    }
+
     private static Key bound(@Nullable Object @Nullable [] parts) {
         for (Object part : parts == null ? new Object[0] : parts) {
             if (KeyCodec.isConstant(part)) {
@@ -263,7 +274,7 @@ public final class ViewQuery<Value> {
         return reader.distinct(range, limit, options, timeout);
     }
 
-    /** Counts the rows without reading their values. With the disk store, the first count of a range and one of {@link #prefixes} read the keys. */
+    /** Counts the rows at one moment of each group. With the disk store, the first count of a range and one of {@link #prefixes} read the keys. */
     public CompletionStage<Long> count(Duration timeout) {
         return reader.count(range, options, timeout);
     }

@@ -70,6 +70,7 @@ class RequestAuthorizationTest {
         ReplicaInput.CommandBatch ReplicaInput.GetEntityEvents ReplicaInput.GetErasure ReplicaInput.GetEvents
         ReplicaInput.GetLeader ReplicaInput.GetReadIndex ReplicaInput.GetReplicaStatus ReplicaInput.OpenSession
         ReplicaInput.ReadBatch ReplicaInput.RequestTransfer ReplicaInput.TakeSnapshot
+        ScanMessage.CountRows ScanMessage.GetRecords ScanMessage.ListRecords
         SplitCommand.CountSlices SplitCommand.EraseMoved SplitCommand.GetLayout SplitCommand.GetSlices
         SplitCommand.ListSlices SplitCommand.MoveSlices SplitCommand.ReleaseSlices SplitCommand.UpdateSplit
             UniqueCommand.GetEnforcement UniqueCommand.Lookup

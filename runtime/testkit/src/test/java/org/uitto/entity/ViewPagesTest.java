@@ -28,6 +28,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.uitto.entity.Notebook.Lines;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.InvalidArgumentException;
 import org.uitto.replicated.ReplicationException.Rejected;
 import scala.Option;
@@ -85,11 +86,11 @@ class ViewPagesTest {
         return cluster.client().query(view);
     }
 
-    private void keepWriting(String id, int count) {
+    private static void keepWriting(NotebookCluster cluster, String id, int count) {
         if (count > 0) {
             var _ = cluster.client()
                     .<Integer>ask(id, replyTo -> new Notebook.Write("line", replyTo), TIMEOUT)
-                    .thenRun(() -> keepWriting(id, count - 1));
+                    .thenRun(() -> keepWriting(cluster, id, count - 1));
         }
     }
 
@@ -98,8 +99,8 @@ class ViewPagesTest {
     void aLargePageHasOneStateOfEachEntity(boolean isOnDisk, boolean isSplit) {
         ViewQuery<String> query = start(isOnDisk, isSplit, LARGE);
         cluster.snapshot();
-        keepWriting("anna", 100);
-        keepWriting("bert", 100);
+        keepWriting(cluster, "anna", 100);
+        keepWriting(cluster, "bert", 100);
 
         for (int i = 0; i < 30; i++) {
             int limit = i % 2 == 0 ? ViewQuery.MAX_PAGE_ROWS : 2 * ROW_COUNT - i;
@@ -119,7 +120,7 @@ class ViewPagesTest {
     void aGroupThatHasMoreThanItsShareOfAPageIsReadAgain(boolean isOnDisk) {
         ViewQuery<String> query = start(isOnDisk, true, LARGE);
         cluster.write(List.of("bert"), Notebook.END);
-        keepWriting("anna", 150);
+        keepWriting(cluster, "anna", 150);
 
         for (int i = 0; i < 20; i++) {
             List<ViewRow<String>> rows =
@@ -127,6 +128,30 @@ class ViewPagesTest {
 
             assertEquals(ROW_COUNT, rows.size());
             assertEquals(1, rows.stream().map(ViewRow::value).distinct().count());
+        }
+    }
+
+    @Test
+    void aCountThatExceedsOneReplyHasOneStateOfTheGroup() {
+        int largeCount = 11;
+        // The only row of "anna" alternates between both ends of the range.
+        View<Lines, String> view = View.of(Notebook.KEY, "many", 1, (id, lines) -> id.equals("anna")
+                ? List.of(View.row(Key.of(0, lines.all().size() % 2 == 0 ? -1 : Integer.MAX_VALUE), ""))
+                : IntStream.range(0, 10_000).mapToObj(i -> View.row(Key.of(i % 2, i), "")).toList());
+        NotebookCluster single = NotebookCluster.stopped(1, 1);
+        single.settings().diskStoreChance(1).initialVersion(ProtocolVersion.PRESENT);
+        single.nodes().forEach(node -> single.views.put(node, new View<?, ?>[] {view}));
+        single.restart(CLIENT);
+        single.restartAll();
+        single.write(IntStream.range(0, largeCount).mapToObj(i -> "n" + i).toList(), "line");
+        single.write(List.of("anna"), "line");
+        single.snapshot();
+        ViewQuery<String> all = single.client().query(view);
+        keepWriting(single, "anna", 300);
+
+        for (int i = 0; i < 3; i++) {
+            assertEquals(largeCount * 5_000 + 1, single.join(all.prefix(0).count(TIMEOUT)));
+            assertEquals(largeCount * 10_000 + 1, single.join(all.prefixes(List.of(Key.of(0), Key.of(1))).count(TIMEOUT)));
         }
     }
 

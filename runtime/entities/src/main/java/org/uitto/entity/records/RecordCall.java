@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -34,9 +33,6 @@ import org.uitto.replicated.ReplicationException;
 final class RecordCall<T, Result> {
     /** @param executor runs the callbacks, and the function of an update */
     record Options(Duration timeout, Executor executor, Optional<String> key, Optional<String> fingerprint) {}
-
-    /** A replica serves a batch of reads without a pause, and holds all its replies in memory. */
-    private static final int MAX_PARALLEL_READS = 20;
 
     final ActorSystem<?> system;
     final EntityTypeKey<RecordCommand<T>> typeKey;
@@ -135,24 +131,20 @@ final class RecordCall<T, Result> {
                 .thenApply(Current::value);
     }
 
-    /** Adds the records of {@code ids} to {@code found}, and returns that. */
-    CompletionStage<Map<String, T>> getAll(List<String> ids, Map<String, T> found) {
-        if (ids.isEmpty()) {
-            return completedFuture(Collections.unmodifiableMap(found));
-        }
-        requirePending();
-        List<CompletableFuture<Optional<T>>> reads = ids.stream()
-                .limit(MAX_PARALLEL_READS)
-                .map(id -> get(id).toCompletableFuture())
-                .toList();
-        return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
-                .thenCompose(_ -> {
-                    for (int i = 0; i < reads.size(); i++) {
-                        String id = ids.get(i);
-                        reads.get(i).join().ifPresent(value -> found.put(id, value));
-                    }
-                    return getAll(ids.subList(reads.size(), ids.size()), found);
-                });
+    /**
+     * Returns the result of a read of several records.
+     *
+     * @param ofOneMoment empty before protocol version 9
+     */
+    @SuppressWarnings("unchecked") // The states of this type are records.
+    CompletionStage<Map<String, T>> records(
+            CompletionStage<Optional<Map<String, Object>>> ofOneMoment,
+            Function<PagedRecordReader<T>, CompletionStage<Map<String, T>>> beforeUpgrade) {
+        return onExecutor(ofOneMoment)
+                .thenCompose(found -> found.isPresent()
+                        ? completedFuture((Map<String, T>) found.get())
+                        : beforeUpgrade.apply(new PagedRecordReader<>(this)))
+                .thenApply(Collections::unmodifiableMap);
     }
 
     /** Starts again if the owner has given up the key between the two reads. */

@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,6 +23,7 @@ import org.uitto.entity.Key;
 import org.uitto.entity.Unique;
 import org.uitto.entity.View;
 import org.uitto.entity.ViewQuery;
+import org.uitto.entity.internal.routing.HeldReader;
 import org.uitto.entity.records.RecordCall.Options;
 import org.uitto.entity.records.RecordCommand.Create;
 import org.uitto.entity.records.RecordCommand.Delete;
@@ -128,7 +128,7 @@ public final class Records<T> {
         return read(call -> call.get(id));
     }
 
-    /** Reads up to {@value #MAX_IDS} records, and returns those that exist, in the order of {@code ids}. They are no snapshot. */
+    /** Reads up to {@value #MAX_IDS} records, and returns those that exist, in the order of {@code ids}. It sees one moment of each group. */
     public CompletionStage<Map<String, T>> getAll(Collection<String> ids) {
         if (ids.size() > MAX_IDS) {
             throw new InvalidArgumentException(
@@ -136,12 +136,12 @@ public final class Records<T> {
         }
         List<String> different = ids.stream().distinct().toList();
         different.forEach(this::refFor); // Refuses an invalid id at once.
-        return read(call -> call.getAll(different, new LinkedHashMap<>()));
+        return read(call -> different.isEmpty() ? completedFuture(Map.of()) : call.records(heldReader().getAll(different, options.timeout()), paged -> paged.getAll(different)));
     }
 
     /**
-     * Reads the records of all rows that a query selects, by id and in its order. A record with several rows has the place of the first. The result
-     * is no snapshot, but each record matched the query when it was read. The timeout covers all pages, and the result is held in memory.
+     * Reads the records of all rows that a query selects, by id and in its order. A record with several rows has the place of the first. It sees
+     * one moment of each group. The result must fit in memory and in the timeout.
      *
      * @throws IllegalArgumentException if the view belongs to another type
      */
@@ -151,12 +151,16 @@ public final class Records<T> {
         if (!view.typeKey().equals(typeKey)) {
             throw new IllegalArgumentException("The records of " + typeKey.name() + " cannot list the " + view);
         }
-        return read(call -> new RecordListing<>(call).list(view, query));
+        return read(call -> call.records(query.records(options.timeout()), paged -> paged.list(view, query)));
     }
 
-    /** Reads all records, in the order of their ids as strings. As for {@link #list}, they are no snapshot, and must fit in memory and the timeout. */
+    /** Reads all records, in the order of their ids as strings. As for {@link #list}, they are from one moment of each group, and must fit in memory and the timeout. */
     public CompletionStage<Map<String, T>> all() {
-        return read(call -> new RecordListing<>(call).all());
+        return read(call -> call.records(heldReader().all(options.timeout()), PagedRecordReader::all));
+    }
+
+    private HeldReader heldReader() {
+        return ClusterSharding.get(system).groupsOf(typeKey).heldReader();
     }
 
     /** Reads the record that has a unique key. */

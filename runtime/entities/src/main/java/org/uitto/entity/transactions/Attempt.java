@@ -42,9 +42,6 @@ final class Attempt implements Transaction {
      */
     private record Known(Optional<?> before, String version, Optional<?> value, boolean isWritten) {}
 
-    /** A procedure on a held state may read any number of records. It writes none, so it can read them again. */
-    private static final int MAX_KNOWN_HELD_RECORDS = 50_000;
-
     private final Reads reads;
     final WriteSteps writes;
     private final TransactionClient client;
@@ -256,7 +253,7 @@ final class Attempt implements Transaction {
     }
 
     private void forgetIfMany() {
-        if (reads instanceof HeldReads && records.size() >= MAX_KNOWN_HELD_RECORDS) {
+        if (reads instanceof HeldReads held && held.mustForgetRecords()) {
             records.clear();
         }
     }

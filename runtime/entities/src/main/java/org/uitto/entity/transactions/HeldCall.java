@@ -1,6 +1,7 @@
 package org.uitto.entity.transactions;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -38,14 +39,19 @@ final class HeldCall {
 
     private HeldCall() {}
 
-    /** Holds the states of all parts that the call names. Called on the replica's thread. */
+    /**
+     * Holds the states of all parts of the log, so that the procedure does not start again at each type that its call has
+     * not named. Called on the replica's thread.
+     */
     static TransactionOutcome start(TransactionClient client, CallRequest call, ProcedureCall.Source source) {
         Map<String, HeldEntities> held = new LinkedHashMap<>();
+        var hold = new ScanMessage.Hold<>(EntityTypeKey.SLICES);
         try {
             for (String part : new LinkedHashSet<>(call.parts())) {
                 held.put(part, (HeldEntities)
-                        source.read(new InPart(part, new ScanMessage.Hold<>(EntityTypeKey.SLICES))));
+                        source.read(new InPart(part, hold)));
             }
+            source.readOtherParts(call.parts(), hold).forEach((part, state) -> held.put(part, (HeldEntities) state));
             return new TransactionOutcome.Running(
                     Scanner.ofResult(List.copyOf(held.values()), () -> run(client, call, held)));
         } catch (RuntimeException | ProcedureCall.Interruption e) {
@@ -72,7 +78,9 @@ final class HeldCall {
             TransactionClient client, CallRequest call, Map<String, HeldEntities> held, ResultCodec results) {
         WriteSteps writes = new WriteSteps(client, WriteSteps.Purpose.READ);
         ProcedureRun run = new ProcedureRun();
-        HeldReads reads = new HeldReads(client, writes, run, type -> held.get(call.partOf(type.name())));
+        Map<String, HeldEntities> byType = new HashMap<>();
+        held.values().forEach(state -> byType.putIfAbsent(state.key().name(), state));
+        HeldReads reads = new HeldReads(client, writes, run, type -> byType.get(type.name()));
         TransactionOutcome outcome;
         try {
             Procedure<?> procedure = client.procedures.read(call.procedure());
@@ -114,10 +122,7 @@ final class HeldCall {
     /** Returns the failure that the caller gets. */
     static Throwable explain(Throwable cause, String name) {
         if (cause instanceof ChunkReader.Failure scan) {
-            String message = String.valueOf(scan.getMessage());
-            return scan.isTemporary
-                    ? new ReplicationException.NotLeader(message)
-                    : new ReplicationException.Rejected(message);
+            return scan.forCaller();
         }
         return cause instanceof TimeoutException
                 ? new ReplicationException.NotLeader("The procedure " + name

@@ -22,6 +22,7 @@ import org.uitto.entity.internal.scan.HeldEntities;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.entity.internal.view.ViewReply;
+import org.uitto.entity.internal.view.index.HeldViews;
 import org.uitto.entity.records.RecordCommand;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.internal.machine.RejectionException;
@@ -30,11 +31,18 @@ import org.uitto.replicated.internal.protocol.Rejection;
 
 /** Serves the reads of a {@link HeldCall}. They may block, and their number is unlimited. Not thread-safe. */
 final class HeldReads implements Reads {
+    private static final long MAX_CACHED_BYTES = Runtime.getRuntime().maxMemory() / (16 * HeldCall.MAX_RUNNING);
+    private static final int OVERHEAD_BYTES_PER_RECORD = 200;
+
+    /** A cautious estimate of a deserialized record: a boxed number of 2 bytes takes about 28. */
+    private static final long HEAP_BYTES_PER_BYTE = 16;
+
     private final TransactionClient client;
     private final WriteSteps writes;
     private final ProcedureRun run;
     private final Function<EntityTypeKey<?>, @Nullable HeldEntities> states;
     private @Nullable HeldEntities last;
+    private long cachedBytes;
 
     HeldReads(
             TransactionClient client,
@@ -99,22 +107,25 @@ final class HeldReads implements Reads {
     <T> Stream<Map.Entry<String, T>> stream(ViewQuery<?> query) {
         HeldEntities held = recordsOf(query.view().typeKey());
         ViewRange range = query.rangeInTransaction();
-        return guardedStream(() -> held.firstRows(
-                        query.view().name(), query.view().version(), range)
+        return guardedStream(() -> held.firstRows(heldQuery(query))
                 .map(row -> HeldEntities.idOf(row, range))
                 .map(id -> entryOf(held, id, Objects.requireNonNull(held.find(id)))));
     }
 
+    private static HeldViews.Query heldQuery(ViewQuery<?> query) {
+        return new HeldViews.Query(query.view().name(), query.view().version(), query.rangeInTransaction(), null);
+    }
+
     @SuppressWarnings("unchecked") // The type stores this class.
     private static <T> Map.Entry<String, T> entryOf(HeldEntities held, String id, EntityRecord entity) {
-        return Map.entry(id, (T) held.record(id, entity));
+        return Map.entry(id, (T) held.record(id, entity, _ -> {}));
     }
 
     <Value> Stream<ViewRow<Value>> streamRows(ViewQuery<Value> query) {
         View<?, ?> view = query.view();
         HeldEntities held = stateOf(view.typeKey());
         ViewRange range = query.rangeInTransaction();
-        return guardedStream(() -> held.rows(view.name(), view.version(), range).map(row -> decode(view, range, row)));
+        return guardedStream(() -> held.rows(heldQuery(query)).map(row -> decode(view, range, row)));
     }
 
     @SuppressWarnings("unchecked") // The same function has returned it.
@@ -131,9 +142,18 @@ final class HeldReads implements Reads {
     public RecordCommand.Current<?> get(EntityTypeKey<?> type, String id) {
         var _ = new ShardingEnvelope<>(id, id); // Refuses an invalid id.
         HeldEntities held = recordsOf(type);
+        cachedBytes += OVERHEAD_BYTES_PER_RECORD + Character.BYTES * id.length();
         return new RecordCommand.Current<>(
-                guarded(() -> Optional.ofNullable(held.find(id)).map(entity -> held.record(id, entity))),
+                guarded(() -> Optional.ofNullable(held.find(id))
+                        .map(entity -> held.record(id, entity, bytes -> cachedBytes += HEAP_BYTES_PER_BYTE * bytes))),
                 StateReads.VERSION);
+    }
+
+    /** Returns whether the attempt must forget the records that it has got. It writes none, so it can read them again. */
+    boolean mustForgetRecords() {
+        boolean isFull = cachedBytes >= MAX_CACHED_BYTES;
+        cachedBytes = isFull ? 0 : cachedBytes;
+        return isFull;
     }
 
     @Override

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -129,6 +130,22 @@ class LargeReadTest {
     private static void assertFails(Class<?> type, String message, CompletionStage<?> result) {
         Throwable cause = StageFailures.causeOf(assertThrows(CompletionException.class, () -> join(result)));
         assertTrue(type.isInstance(cause) && String.valueOf(cause.getMessage()).contains(message), cause::toString);
+    }
+
+    @Test
+    @Tag("thorough")
+    void aReportOverSeveralTypesRunsOnce() {
+        try (NotebookCluster cluster = start(NotebookCluster.LINE, 3)) {
+            AtomicInteger runCount = new AtomicInteger();
+
+            Object count = join(transactions(cluster).read(custom(tx -> {
+                long invoiceCount = tx.stream(INVOICE).count();
+                runCount.incrementAndGet();
+                return invoiceCount + tx.stream(CUSTOMER).count();
+            })));
+
+            assertEquals(List.of(5L, 1), List.of(count, runCount.get()));
+        }
     }
 
     @Test

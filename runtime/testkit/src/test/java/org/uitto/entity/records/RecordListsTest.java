@@ -196,24 +196,24 @@ class RecordListsTest {
     }
 
     @Test
-    void omitsOnlyTheRecordsThatLeaveTheRangeAfterTheirRowsWereRead() throws InterruptedException {
+    void aListIsCompleteWithItsFirstReply() throws InterruptedException {
         createIn("a1", "a2", "a3", "a4");
         BlockingQueue<Runnable> callbacks = new LinkedBlockingQueue<>();
         CompletableFuture<Map<String, User>> listed = records.on(callbacks::add)
                 .list(users.query(User.BY_CITY).startingWith("a"))
                 .toCompletableFuture();
-        Runnable afterThePage = callbacks.take();
+        Runnable afterTheReply = callbacks.take();
 
         users.update("0", user -> new User(user.email(), "b", 0));
         users.update("1", user -> new User(user.email(), "a9", 0));
         users.delete("2");
-        afterThePage.run();
+        afterTheReply.run();
         while (!listed.isDone()) {
             callbacks.take().run();
         }
 
         assertEquals(
-                List.of("a9", "a4"),
+                List.of("a1", "a2", "a3", "a4"),
                 listed.join().values().stream().map(User::city).toList());
     }
 

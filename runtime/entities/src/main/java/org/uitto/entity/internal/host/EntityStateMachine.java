@@ -26,6 +26,7 @@ import org.uitto.entity.internal.rebuild.RebuildCommand.Repair;
 import org.uitto.entity.internal.rebuild.RebuildHandler;
 import org.uitto.entity.internal.routing.MoveCommand;
 import org.uitto.entity.internal.routing.SplitCommand;
+import org.uitto.entity.internal.scan.HeldReadHandler;
 import org.uitto.entity.internal.scan.HeldType;
 import org.uitto.entity.internal.scan.HoldRegistry;
 import org.uitto.entity.internal.scan.ScanHandler;
@@ -255,6 +256,11 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
                         List.of(new Step.Reply(
                                 context.system().ignoreRef(),
                                 Objects.requireNonNull(holds).hold(entities))));
+            }
+            case ScanMessage.HeldRead<Command> read -> {
+                splits.readableUpTo(entities, read.endSlice());
+                yield Decision.of(entities, List.of(new Step.Reply(read.replyTo().unsafeUpcast(),
+                        HeldReadHandler.serve(context, Objects.requireNonNull(holds), entities, read))));
             }
             case ScanMessage.Open<Command> open ->
                 onScan(entities, open, (group, hold) -> replyTo(entities, group, hold));

@@ -58,6 +58,7 @@ public final class EntityTypeRouter {
     private final EntityTypeKey<?> key;
     private final Function<Object, @Nullable String> routingIds;
     private final LayoutReader reader;
+    private final HeldReader heldReader;
     private final CommandRouter router;
 
     /** The first query while it is in progress; null before it, and after it has failed. */
@@ -84,6 +85,7 @@ public final class EntityTypeRouter {
         this.node = node;
         this.key = key;
         this.reader = new LayoutReader(node, key);
+        this.heldReader = new HeldReader(this, node, key);
         TransactionScope outer = TransactionScope.OUTSIDE.enter(); // A procedure may be the first to use the type.
         try {
             node.ref(key.group());
@@ -99,6 +101,10 @@ public final class EntityTypeRouter {
 
     public LayoutReader reader() {
         return reader;
+    }
+
+    public HeldReader heldReader() {
+        return heldReader;
     }
 
     /** Returns a reference that accepts commands for all entities of the type. */

@@ -18,12 +18,21 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.concurrent.internal.StageResults;
+import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
+import org.uitto.entity.internal.scan.ListedRecord;
+import org.uitto.entity.internal.scan.ScanMessage.CountRows;
+import org.uitto.entity.internal.scan.ScanMessage.ListRecords;
+import org.uitto.entity.internal.scan.ScanMessage.Listed;
+import org.uitto.entity.internal.scan.ScanMessage.Opened;
+import org.uitto.entity.internal.scan.ScanMessage.Selection;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.entity.internal.view.ExtendedViewRequest;
 import org.uitto.entity.internal.view.QueryPart;
@@ -74,7 +83,13 @@ final class ViewAttempt {
         }
     }
 
+    /** Creates a request for one group. */
+    private interface Request<Reply> {
+        EntityCommand<?> create(boolean skipsFailed, ActorRef<Reply> replyTo);
+    }
+
     private final EntityNode node;
+    private final HeldReader held;
     private final EntityTypeKey<?> key;
     private final String name;
     private final int version;
@@ -86,14 +101,15 @@ final class ViewAttempt {
     private final Set<SliceRange> groupsWithFailures = ConcurrentHashMap.newKeySet();
 
     ViewAttempt(
-            EntityNode node,
+            EntityTypeRouter router,
             EntityTypeKey<?> key,
             String name,
             int version,
             GroupLayout layout,
             ViewReader.Options options,
             Deadline deadline) {
-        this.node = node;
+        this.node = router.node();
+        this.held = router.heldReader();
         this.key = key;
         this.name = name;
         this.version = version;
@@ -121,7 +137,52 @@ final class ViewAttempt {
     }
 
     CompletionStage<Long> count(ViewRange range) {
-        return sumOf(group -> countIn(group, range, NO_POSITION, 0));
+        return sumOf(group -> countAtOnce(group, range, partial -> countMany(group, range, partial)));
+    }
+
+    private CompletionStage<Long> countAtOnce(
+            SliceRange group, ViewRange range, Function<ViewReply, CompletionStage<Long>> ifPartial) {
+        return ask(group, range, Wanted.count(NO_POSITION, 0))
+                .thenCompose(reply -> reply.stoppedAt().length == 0 ? completedFuture((long) reply.count()) : ifPartial.apply(reply));
+    }
+
+    /**
+     * Counts rows that are too many for one reply. A sum of replies mixes moments, but fills the disk store's cache, after
+     * which one reply usually suffices. Merged prefixes have no cache.
+     */
+    private CompletionStage<Long> countMany(SliceRange group, ViewRange range, ViewReply partial) {
+        Supplier<CompletionStage<Long>> inParts = () -> countIn(group, range.following(partial.stoppedAt()), NO_POSITION, partial.count());
+        return held.ifSupported(layout, options.level(), deadline, () -> range.isMerged()
+                        ? countHeld(group, range)
+                        : inParts.get().thenCompose(_ -> countAtOnce(group, range, _ -> countHeld(group, range))))
+                .thenCompose(count -> count.isPresent() ? completedFuture(count.get()) : inParts.get());
+    }
+
+    private CompletionStage<Long> countHeld(SliceRange group, ViewRange range) {
+        Selection rows = held.selection(group, name, version, range);
+        return this.<Opened>ask(group, (skipsFailed, replyTo) -> new CountRows<>(rows, skipsFailed, replyTo), _ -> List.of())
+                .thenCompose(scan -> held.countOf(scan, deadline));
+    }
+
+    /** Reads the records of the rows after {@code skipCount}, in any order; empty before protocol version 9. */
+    CompletionStage<Optional<List<ListedRecord>>> records(ViewRange range, int skipCount) {
+        return held.ifSupported(layout, options.level(), deadline, () -> (skipCount == 0 ? recordsIn(range) : recordsAfter(range, skipCount))
+                .thenCompose(found -> checked(range, found.stream().map(ListedRecord::position).findFirst(), found)));
+    }
+
+    private CompletionStage<List<ListedRecord>> recordsAfter(ViewRange range, int skipCount) {
+        return page(range, skipCount - 1, 1).thenCompose(lastSkipped -> lastSkipped.rows.isEmpty()
+                ? completedFuture(List.of())
+                : recordsIn(range.following(lastSkipped.rows.getFirst().position())));
+    }
+
+    private CompletionStage<List<ListedRecord>> recordsIn(ViewRange range) {
+        return inAllGroups(group -> this.<Listed>ask(
+                                group,
+                                (skipsFailed, replyTo) -> new ListRecords<>(held.selection(group, name, version, range), skipsFailed, replyTo),
+                                reply -> reply.first().values().skipped())
+                        .thenCompose(reply -> held.recordsOf(reply, deadline)))
+                .thenApply(all -> all.stream().flatMap(List::stream).toList());
     }
 
     private CompletionStage<Long> countIn(SliceRange group, ViewRange range, byte[] through, long before) {
@@ -168,15 +229,19 @@ final class ViewAttempt {
         return collect(range, Wanted.rows(limit, range.prefix().length), List::copyOf, limit);
     }
 
-    /** Returns {@code result} unless the query has a part of the wrong kind. A group with all slices has checked that itself. */
-    <T> CompletionStage<T> checked(ViewRange range, List<ViewReply.Row> found, T result) {
+    /**
+     * Returns {@code result} unless the query has a part of the wrong kind. A group with all slices has checked that itself.
+     *
+     * @param found the position of a row that the query has found
+     */
+    <T> CompletionStage<T> checked(ViewRange range, Optional<byte[]> found, T result) {
         if (groups.size() == 1) {
             return completedFuture(result);
         }
         return StageResults.all(QueryPart.allOf(range).stream()
                         .filter(part -> found.isEmpty()
                                 || !part.isConfirmedBy(
-                                        range.unmerged(found.getFirst().position())))
+                                        range.unmerged(found.get())))
                         .map(this::check)
                         .toList())
                 .thenApply(_ -> result);
@@ -292,64 +357,55 @@ final class ViewAttempt {
                 .thenApply(counts -> counts.stream().mapToLong(Long::longValue).sum());
     }
 
-    /** Skips failed entities only after no replica has been able to serve all. */
     private CompletionStage<ViewReply> ask(SliceRange group, ViewRange range, Wanted wanted) {
+        Request<ViewReply> request = (skipsFailed, replyTo) -> {
+            var basic = new ViewRequest<>(
+                    name, version, group.endSlice(), range.lowest(), range.end(), range.isDescending(), wanted.limit, replyTo);
+            var extended = new ExtendedViewRequest<>(
+                    basic, skipsFailed, range.merged(), range.after(), wanted.through, wanted.maxCount, wanted.distinctOffset);
+            return extended.hasOptions() ? extended : basic;
+        };
+        return ask(group, request, ViewReply::skipped);
+    }
+
+    /** Skips failed entities only after no replica has been able to serve all. */
+    private <Reply> CompletionStage<Reply> ask(SliceRange group, Request<Reply> request, Function<Reply, List<String>> skippedIn) {
         if (options.onSkipped() == null) {
-            return send(group, range, wanted, false);
+            return send(group, request, false);
         }
-        CompletionStage<ViewReply> reply = groupsWithFailures.contains(group)
-                ? send(group, range, wanted, true)
-                : preferComplete(group, range, wanted);
+        CompletionStage<Reply> reply = groupsWithFailures.contains(group) ? send(group, request, true) : preferComplete(group, request);
         return reply.thenApply(found -> {
-            if (!found.skipped().isEmpty()) {
+            List<String> ids = skippedIn.apply(found);
+            if (!ids.isEmpty()) {
                 groupsWithFailures.add(group);
-                skipped.addAll(found.skipped());
+                skipped.addAll(ids);
             }
             return found;
         });
     }
 
     /** Searches for a replica without failed entities. Each address that does not reply prolongs that, so the query soon accepts a partial result too. */
-    private CompletionStage<ViewReply> preferComplete(SliceRange group, ViewRange range, Wanted wanted) {
-        CompletableFuture<ViewReply> reply = send(group, range, wanted, false)
+    private <Reply> CompletionStage<Reply> preferComplete(SliceRange group, Request<Reply> request) {
+        CompletableFuture<Reply> reply = send(group, request, false)
                 .exceptionallyCompose(
                         failure -> StageFailures.causeOf(failure) instanceof ViewUnavailable view && !view.isBuilding()
-                                ? send(group, range, wanted, true)
+                                ? send(group, request, true)
                                 : CompletableFuture.failedFuture(failure))
                 .toCompletableFuture();
         node.schedule(
                 Collections.min(List.of(MAX_SEARCH_TIME, deadline.remaining().dividedBy(4))), () -> {
                     if (!reply.isDone()) {
-                        send(group, range, wanted, true).thenAccept(reply::complete);
+                        send(group, request, true).thenAccept(reply::complete);
                     }
                 });
         return reply;
     }
 
-    private CompletionStage<ViewReply> send(SliceRange group, ViewRange range, Wanted wanted, boolean skipsFailed) {
+    private <Reply> CompletionStage<Reply> send(SliceRange group, Request<Reply> request, boolean skipsFailed) {
         return node.query(
                 group.groupOf(key),
                 EntityTypeRouter.consistencyIn(layout, group.number(), options.level()),
-                replyTo -> {
-                    var basic = new ViewRequest<>(
-                            name,
-                            version,
-                            group.endSlice(),
-                            range.lowest(),
-                            range.end(),
-                            range.isDescending(),
-                            wanted.limit,
-                            replyTo);
-                    var extended = new ExtendedViewRequest<>(
-                            basic,
-                            skipsFailed,
-                            range.merged(),
-                            range.after(),
-                            wanted.through,
-                            wanted.maxCount,
-                            wanted.distinctOffset);
-                    return extended.hasOptions() ? extended : basic;
-                },
+                replyTo -> request.create(skipsFailed, replyTo),
                 deadline.remaining());
     }
 }

@@ -4,40 +4,33 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.View;
 import org.uitto.entity.ViewPage;
 import org.uitto.entity.ViewRow;
+import org.uitto.entity.internal.scan.ListedRecord;
 import org.uitto.entity.internal.view.KeyCodec;
 import org.uitto.entity.internal.view.ViewCursor;
 import org.uitto.entity.internal.view.ViewKeys;
 import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.entity.internal.view.ViewReply;
 import org.uitto.entity.internal.view.ViewRequest;
-import org.uitto.failure.internal.Backoff;
-import org.uitto.internal.admin.Deadline;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.StoredValue;
 import org.uitto.kryo.internal.release.MessageListener;
 import org.uitto.replicated.Consistency;
-import org.uitto.replicated.ReplicationException.ViewUnavailable;
 
 /** Reads a view from all groups of its entity type, and merges their rows. Thread-safe. */
 public final class ViewReader<Value> {
-    /** The delay before a view that is being built is queried again. */
-    private static final Backoff BACKOFF = Backoff.between(Duration.ofMillis(25), Duration.ofMillis(400));
-
     /**
      * The settings of a query that select no rows.
      *
@@ -109,7 +102,7 @@ public final class ViewReader<Value> {
                 attempt -> (start.isPresent()
                                 ? attempt.page(start.get(), limit)
                                 : attempt.page(range, skipCount, limit)
-                                        .thenCompose(found -> attempt.checked(range, found.all(), found)))
+                                        .thenCompose(found -> attempt.checked(range, found.all().stream().map(ViewReply.Row::position).findFirst(), found)))
                         .thenApply(found -> pageOf(range, found, limit)));
     }
 
@@ -133,7 +126,7 @@ public final class ViewReader<Value> {
                 options,
                 timeout,
                 attempt -> attempt.count(range.withDirection(false))
-                        .thenCompose(count -> attempt.checked(range, List.of(), count)));
+                        .thenCompose(count -> attempt.checked(range, Optional.empty(), count)));
     }
 
     public CompletionStage<List<@Nullable Object>> distinct(
@@ -142,7 +135,7 @@ public final class ViewReader<Value> {
                 options,
                 timeout,
                 attempt -> attempt.distinct(range.withFurtherPart(), limit)
-                        .thenCompose(found -> attempt.checked(range, List.of(), found))
+                        .thenCompose(found -> attempt.checked(range, Optional.empty(), found))
                         .thenApply(found -> {
                             List<@Nullable Object> parts = new ArrayList<>();
                             for (ViewReply.Row row :
@@ -156,45 +149,15 @@ public final class ViewReader<Value> {
                         }));
     }
 
+    /** Reads the records of the rows after {@code skipCount}, in their order; empty before protocol version 9. */
+    public CompletionStage<Optional<Map<String, Object>>> records(ViewRange range, int skipCount, Options options, Duration timeout) {
+        return run(options, timeout, attempt -> attempt.records(range, skipCount))
+                .thenApply(found -> found.map(records -> ListedRecord.toMap(records, ListedRecord.orderOf(range))));
+    }
+
     private <T> CompletionStage<T> run(
             Options options, Duration timeout, Function<ViewAttempt, CompletionStage<T>> query) {
-        Deadline deadline = Deadline.in(router.node().system(), timeout);
-        CompletableFuture<T> result = new CompletableFuture<>();
-        new Runnable() {
-            private Duration delay = BACKOFF.first();
-            private @Nullable Throwable lastRefusal;
-
-            @Override
-            public void run() {
-                router.ask(
-                                deadline.remaining(),
-                                (layout, _) -> new ViewAttempt(
-                                                router.node(), key, name, version, layout, options, deadline)
-                                        .run(query))
-                        .whenComplete((value, failure) -> {
-                            if (failure == null) {
-                                result.complete(value);
-                            } else {
-                                onFailure(StageFailures.causeOf(failure));
-                            }
-                        });
-            }
-
-            private void onFailure(Throwable cause) {
-                if (cause instanceof ViewUnavailable view
-                        && view.isBuilding()
-                        && deadline.remaining().compareTo(delay) > 0) {
-                    Duration pause = delay;
-                    lastRefusal = cause;
-                    delay = BACKOFF.next(delay);
-                    router.node().schedule(pause, this);
-                } else {
-                    result.completeExceptionally(
-                            cause instanceof TimeoutException && lastRefusal != null ? lastRefusal : cause);
-                }
-            }
-        }.run();
-        return result;
+        return RetryingQuery.run(router, timeout, (layout, deadline) -> new ViewAttempt(router, key, name, version, layout, options, deadline).run(query));
     }
 
     private ViewRow<Value> decode(ViewRange range, ViewReply.Row row) {

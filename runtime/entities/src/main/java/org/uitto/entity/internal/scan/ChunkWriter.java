@@ -92,6 +92,11 @@ final class ChunkWriter {
         held.forEach(entities -> entities.isInUse = true);
     }
 
+    /** See {@link HeldEntities#isCrowded}. Thread-safe. */
+    boolean isCrowded() {
+        return held.stream().anyMatch(HeldEntities::isCrowded);
+    }
+
     /** Releases the states. Thread-safe. */
     void close() {
         held.forEach(HeldEntities::close);

@@ -6,7 +6,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,13 +30,8 @@ import org.uitto.entity.internal.scan.ScanMessage.Opened;
 import org.uitto.entity.internal.scan.ScanMessage.Selection;
 import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.entity.internal.view.ViewRange;
-import org.uitto.entity.internal.view.ViewReply;
 import org.uitto.entity.internal.view.ViewRequest;
 import org.uitto.kryo.KryoCodec;
-import org.uitto.kryo.KryoSerializationException;
-import org.uitto.kryo.Omission;
-import org.uitto.kryo.StoredValue;
-import org.uitto.kryo.internal.release.MessageListener;
 import org.uitto.replicated.Consistency;
 
 /**
@@ -102,36 +96,17 @@ public final class EntityScan {
      */
     public CompletionStage<Map<String, Object>> records(String view, int version, ViewRange range, Duration timeout) {
         KryoCodec codec = KryoCodec.get(node.system());
-        Function<byte[], StoredValue> reader = StoredValue.reader(codec);
-        Comparator<Found> order =
-                view.isEmpty() ? Comparator.comparing(Found::id) : Comparator.comparing(Found::position, range.order());
-        CompletionStage<List<Found>> all = Source.lazyCompletionStage(() -> plan(view, version, range))
+        CompletionStage<List<ListedRecord>> all = Source.lazyCompletionStage(() -> plan(view, version, range))
                 .mapConcat(logs -> logs)
                 .flatMapConcat(parts -> lazily(() -> open(parts, Format.RECORDS)
                         .thenApply(opened -> new ChunkReader(
                                         node, opened, keys.getFirst().name(), ChunkReader.SHORT_SILENCE)
                                 .pages(parts.size()))))
-                .mapConcat(chunk -> decode(
-                        (ScanMessage.StatePage) reader.apply(chunk.bytes()).value(codec), codec))
+                .mapConcat(chunk -> ScanMessage.StatePage.of(chunk, codec).decode(keys.getFirst(), codec))
                 .completionTimeout(timeout)
                 .runWith(Sink.seq(), node.system());
-        return CompletionStageConverter.direct(all).thenApply(found -> {
-            Map<String, Object> records = new LinkedHashMap<>();
-            found.stream().sorted(order).forEach(each -> records.put(each.id(), each.value()));
-            return records;
-        });
-    }
-
-    @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    private record Found(String id, byte[] position, Object value) {}
-
-    private static List<Found> decode(ScanMessage.StatePage page, KryoCodec codec) throws KryoSerializationException {
-        List<Found> found = new ArrayList<>();
-        for (ViewReply.Row row : page.values().rows()) {
-            Object value = row.value().value(codec, (MessageListener<Omission>) codec::logOmission);
-            found.add(new Found(page.ids().get(found.size()), row.position(), value));
-        }
-        return found;
+        return CompletionStageConverter.direct(all)
+                .thenApply(found -> ListedRecord.toMap(found, view.isEmpty() ? ListedRecord.BY_ID : ListedRecord.orderOf(range)));
     }
 
     /** Returns the Raft groups that have the types, each of which has its own moment. */

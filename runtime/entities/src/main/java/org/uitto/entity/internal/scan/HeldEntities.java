@@ -1,7 +1,6 @@
 package org.uitto.entity.internal.scan;
 
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
@@ -9,6 +8,7 @@ import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -22,11 +22,14 @@ import org.uitto.entity.internal.view.ViewKeys;
 import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.entity.internal.view.ViewReply;
 import org.uitto.entity.internal.view.index.HeldViews;
+import org.uitto.entity.records.RecordBehavior;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
+import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.HandlerRunner;
 import org.uitto.replicated.internal.machine.RejectionException;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.store.internal.StoreException;
 
@@ -40,14 +43,19 @@ public final class HeldEntities implements AutoCloseable {
     private final HoldRegistry registry;
     private final SliceRange slices;
     private final KryoCodec codec;
+
+    /** Tells the reader of a released state whether to start again by itself. */
+    private final ErrorCode codeOfEnd;
+
     private volatile @Nullable Contents contents;
     private volatile String endReason = "";
 
     /** Set by each read, and cleared by the registry's checks. */
     volatile boolean isInUse = true;
 
-    HeldEntities(HoldRegistry registry, HeldViews views, HeldRecords records) {
+    HeldEntities(HoldRegistry registry, HeldViews views, HeldRecords records, ErrorCode codeOfEnd) {
         this.registry = registry;
+        this.codeOfEnd = codeOfEnd;
         this.codec = KryoCodec.get(registry.type.node().system());
         this.slices = records.table().rangeOrAll();
         this.contents = new Contents(views, records);
@@ -81,7 +89,7 @@ public final class HeldEntities implements AutoCloseable {
     }
 
     private RejectionException ended() {
-        return new RejectionException(Rejection.of("The read of " + slices.groupOf(key())
+        return new RejectionException(new Rejection(codeOfEnd, "The read of " + slices.groupOf(key())
                 + " cannot continue at the same moment of the log, because " + endReason + ". Repeat it."));
     }
 
@@ -101,10 +109,16 @@ public final class HeldEntities implements AutoCloseable {
         return read(() -> contents().records().find(key().sliceOf(id), id));
     }
 
-    /** Returns a private copy of the record in an entity, whose type {@linkplain HeldType#hasRecords has records}. */
-    public Object record(String id, EntityRecord entity) {
+    /**
+     * Returns a private copy of the record in an entity, whose type {@linkplain HeldType#hasRecords has records}.
+     *
+     * @param onLength receives its serialized size in bytes
+     */
+    public Object record(String id, EntityRecord entity, IntConsumer onLength) {
         try {
-            return value(id, entity);
+            RestingValue stored = stored(id, entity);
+            onLength.accept(stored.lengthBytes());
+            return valueOf(id, stored);
         } catch (KryoSerializationException e) {
             throw unreadable(id, String.valueOf(e.getMessage()));
         }
@@ -112,14 +126,26 @@ public final class HeldEntities implements AutoCloseable {
 
     /** Returns a private copy of an entity's record, or else of its stored state. */
     Object value(String id, EntityRecord entity) throws KryoSerializationException {
-        Object stored = codec.wake(stored(id, entity));
+        return valueOf(id, stored(id, entity));
+    }
+
+    private Object valueOf(String id, RestingValue stored) throws KryoSerializationException {
+        Object state = codec.wake(stored);
         return registry.hasSnapshotAdapter
-                ? HandlerRunner.ofEntity(type().behaviors().apply(id)).fromSnapshot(stored)
-                : stored;
+                ? HandlerRunner.ofEntity(type().behaviors().apply(id)).fromSnapshot(state)
+                : state;
     }
 
     RestingValue serializedRecord(String id, EntityRecord entity) throws KryoSerializationException {
-        return registry.hasSnapshotAdapter ? codec.rest(record(id, entity)) : stored(id, entity);
+        if (type().hasRecords()) {
+            return registry.hasSnapshotAdapter ? codec.rest(value(id, entity)) : stored(id, entity);
+        }
+        // Its factory has refused all example ids, so only the entity's own behavior shows that it is a record.
+        ReplicatedBehavior<?, ?, ?> behavior = type().behaviors().apply(id);
+        if (!(behavior instanceof RecordBehavior)) {
+            throw unreadable(id, "it is not a record");
+        }
+        return codec.rest(HandlerRunner.ofEntity(behavior).fromSnapshot(codec.wake(stored(id, entity))));
     }
 
     private RestingValue stored(String id, EntityRecord entity) throws KryoSerializationException {
@@ -161,15 +187,13 @@ public final class HeldEntities implements AutoCloseable {
     }
 
     /** Streams the rows of a view; see {@link HeldViews#rows}. */
-    public Stream<ViewReply.Row> rows(String name, int version, ViewRange range) {
-        return streamOf(
-                contents().views().rows(name, version, range, () -> contents().records()));
+    public Stream<ViewReply.Row> rows(HeldViews.Query query) {
+        return streamOf(contents().views().rows(query, false, () -> contents().records()));
     }
 
-    /** Like {@link #rows}, with only the first row of each entity. It remembers their ids. */
-    public Stream<ViewReply.Row> firstRows(String name, int version, ViewRange range) {
-        Set<String> seen = new HashSet<>();
-        return rows(name, version, range).filter(row -> seen.add(idOf(row, range)));
+    /** Like {@link #rows}, with only the first row of each entity. */
+    public Stream<ViewReply.Row> firstRows(HeldViews.Query query) {
+        return streamOf(contents().views().rows(query, true, () -> contents().records()));
     }
 
     public static String idOf(ViewReply.Row row, ViewRange range) {
@@ -206,6 +230,18 @@ public final class HeldEntities implements AutoCloseable {
                     }
                 },
                 false);
+    }
+
+    /** Makes a borrowed state count as held; see {@link HoldRegistry#borrow}. Throws if that is not possible. */
+    synchronized void keep() {
+        requireHeld();
+        registry.requireCapacity();
+        registry.keep(this);
+    }
+
+    /** Returns whether its replica holds so many states that one without a reader should be released soon. */
+    boolean isCrowded() {
+        return registry.isCrowded();
     }
 
     /** @param reason continues "because" */

@@ -29,6 +29,9 @@ public final class HoldRegistry {
     final boolean hasSnapshotAdapter;
     private final EntityTypeKey<?> key;
     private final ActorSystem<?> system;
+    private final Set<HeldEntities> open = ConcurrentHashMap.newKeySet();
+
+    /** The open states that are not only borrowed. */
     private final Set<HeldEntities> held = ConcurrentHashMap.newKeySet();
 
     public HoldRegistry(HeldType type) {
@@ -40,19 +43,45 @@ public final class HoldRegistry {
 
     /** Holds the committed state, on the replica's thread. The time for that does not depend on its size. */
     public HeldEntities hold(EntityTable committed) {
+        requireCapacity();
+        HeldEntities entities = open(committed, ErrorCode.OTHER);
+        keep(entities);
+        return entities;
+    }
+
+    /**
+     * Like {@link #hold}, for one short task, which must close the result or {@linkplain HeldEntities#keep keep} it. Until
+     * then it counts against no limit. If it is released, its reader starts again.
+     */
+    public HeldEntities borrow(EntityTable committed) {
+        return open(committed, ErrorCode.READ_DELAYED);
+    }
+
+    private HeldEntities open(EntityTable committed, ErrorCode codeOfEnd) {
+        HeldViews views = new HeldViews(key, committed);
+        HeldEntities entities = new HeldEntities(this, views, new HeldRecords(committed), codeOfEnd);
+        open.add(entities);
+        if (committed.isOnDisk() && committed.lastChange() != null) {
+            system.dispatchers().lookup(DispatcherSelector.blocking()).execute(views::sortRecentRows);
+        }
+        return entities;
+    }
+
+    void keep(HeldEntities entities) {
+        held.add(entities);
+        checkLater(entities, Duration.ZERO, Duration.ZERO);
+    }
+
+    void requireCapacity() {
         if (held.size() >= MAX_COUNT) {
             throw new RejectionException(new Rejection(
                     ErrorCode.READ_DELAYED,
                     "The replica already serves " + MAX_COUNT + " large reads of " + key.name() + ". Retry later."));
         }
-        HeldViews views = new HeldViews(key, committed);
-        HeldEntities entities = new HeldEntities(this, views, new HeldRecords(committed));
-        held.add(entities);
-        if (committed.isOnDisk()) {
-            system.dispatchers().lookup(DispatcherSelector.blocking()).execute(views::sortRecentRows);
-        }
-        checkLater(entities, Duration.ZERO, Duration.ZERO);
-        return entities;
+    }
+
+    boolean isCrowded() {
+        return held.size() > MAX_COUNT / 2;
     }
 
     private void checkLater(HeldEntities entities, Duration age, Duration idleTime) {
@@ -80,16 +109,17 @@ public final class HoldRegistry {
     }
 
     void remove(HeldEntities entities) {
+        open.remove(entities);
         held.remove(entities);
     }
 
     /** Called when an erasure is committed. A reader must not receive the entity afterwards. */
     public void onErased() {
-        held.forEach(entities -> entities.release("an entity of its type was erased"));
+        open.forEach(entities -> entities.release("an entity of its type was erased"));
     }
 
     /** Called when the replica stops, or restores a snapshot, which may hide an erasure. */
     public void onStateDiscarded() {
-        held.forEach(entities -> entities.release("its replica has stopped or has restored a snapshot"));
+        open.forEach(entities -> entities.release("its replica has stopped or has restored a snapshot"));
     }
 }

@@ -2,6 +2,7 @@ package org.uitto.entity.internal.scan;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Status;
@@ -27,7 +28,13 @@ public record ScanHandler(StateMachineContext context, EntityNode node) {
     public Opened open(Open<?> request, boolean isLeader, BiFunction<String, Object, Object> parts) {
         ActorSystem<?> system = context.system();
         OperatorAccess access = OperatorAccess.get(system);
-        if (context.protocolVersion().getAsInt() < ProtocolVersion.EIGHTH) {
+        int version = context.protocolVersion().getAsInt();
+        if (request.selections().isEmpty() && version >= ProtocolVersion.NINTH) {
+            return new Opened(Status.CHANGED, "", system.ignoreRef(), "", 0);
+        } else if (request.selections().isEmpty()
+                && !Objects.requireNonNull(context.storage()).isVersionKnown().getAsBoolean()) {
+            throw new RejectionException(new Rejection(ErrorCode.READ_DELAYED, "The replica has not joined its group yet."));
+        } else if (version < ProtocolVersion.EIGHTH) {
             throw new RejectionException(Rejection.of(
                     "A read of one moment needs protocol version 8. Update all nodes, then run \"uitto upgrade\"."));
         } else if (request.needsFollower()

@@ -1,17 +1,26 @@
 package org.uitto.entity.internal.scan;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.entity.EntityCommand;
+import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Response;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Status;
 import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.entity.internal.view.ViewReply;
+import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.Omission;
+import org.uitto.kryo.StoredValue;
+import org.uitto.kryo.internal.release.MessageListener;
+import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.machine.MultiPartRead;
 
-/** The messages of a scan, which streams what is read from a held state. All need protocol version 8. */
+/** The messages of a scan, which streams what is read from a held state. All need protocol version 8, and a {@link HeldRead} 9. */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 public interface ScanMessage {
     /** The form of the lines. */
@@ -39,10 +48,32 @@ public interface ScanMessage {
             String group, int firstSlice, String afterId, int endSlice, String view, int version, ViewRange range) {}
 
     /** Some records. Each is the value of a row, whose position is that of its first row in the view, or empty. */
-    record StatePage(List<String> ids, ViewReply values) {}
+    record StatePage(List<String> ids, ViewReply values) {
+        /** Reads a page of a scan in {@link Format#RECORDS}. */
+        public static StatePage of(Chunk chunk, KryoCodec codec) throws KryoSerializationException {
+            return (StatePage) StoredValue.reader(codec).apply(chunk.bytes()).value(codec);
+        }
+
+        /** Deserializes the records, which needs their class. */
+        public List<ListedRecord> decode(EntityTypeKey<?> type, KryoCodec codec) {
+            List<ListedRecord> found = new ArrayList<>(ids.size());
+            for (ViewReply.Row row : values.rows()) {
+                String id = ids.get(found.size());
+                try {
+                    Object value = row.value().value(codec, (MessageListener<Omission>) codec::logOmission);
+                    found.add(new ListedRecord(id, row.position(), value));
+                } catch (KryoSerializationException e) {
+                    throw new ReplicationException.Rejected("The read has failed, because this process cannot read "
+                            + type.name() + " \"" + id + "\": " + e.getMessage());
+                }
+            }
+            return found;
+        }
+    }
 
     /**
-     * Holds the states of some groups, which are one group or parts of one log. Only as a read of the first.
+     * Holds the states of some groups, which are one group or parts of one log. Only as a read of the first. Without
+     * selections, it asks whether the group has protocol version 9; the reply then has {@link Status#CHANGED}.
      *
      * @param needsFollower whether the leader refuses it
      * @param token that of an operator's login at the receiving node, or empty
@@ -61,6 +92,46 @@ public interface ScanMessage {
             return "Open" + selections.stream().map(Selection::group).toList();
         }
     }
+
+    /** A read of one moment of a group that needs no login, and that its sender repeats if the state is released. */
+    sealed interface HeldRead<Command> extends EntityCommand<Command> {
+        /** Returns the end of the slices to read, exclusive, which the group must own. */
+        int endSlice();
+
+        ActorRef<?> replyTo();
+    }
+
+    /** Reads those of some records that exist. */
+    record GetRecords<Command>(int endSlice, List<String> ids, ActorRef<Listed> replyTo) implements HeldRead<Command> {}
+
+    /**
+     * Reads the selected records.
+     *
+     * @param skipsFailed whether the entities whose rows are unknown are listed in the reply, instead of failing it
+     */
+    record ListRecords<Command>(Selection selection, boolean skipsFailed, ActorRef<Listed> replyTo)
+            implements HeldRead<Command> {
+        @Override
+        public int endSlice() {
+            return selection.endSlice();
+        }
+    }
+
+    /** Counts the selected rows of a view. Each page of the scan is the number of some of them (4 bytes). */
+    record CountRows<Command>(Selection selection, boolean skipsFailed, ActorRef<Opened> replyTo)
+            implements HeldRead<Command> {
+        @Override
+        public int endSlice() {
+            return selection.endSlice();
+        }
+    }
+
+    /**
+     * The reply to a read of records.
+     *
+     * @param rest the scan of the further pages; empty if there are none
+     */
+    record Listed(StatePage first, Optional<Opened> rest) implements KryoSerializable {}
 
     /** An {@link Open} with access to the other parts of its log. Never sent. */
     record OpenInLog<Command>(Open<Command> request, BiFunction<String, Object, Object> parts)
@@ -87,11 +158,17 @@ public interface ScanMessage {
     /**
      * Requests a chunk. It may be repeated until {@link #WINDOW} later ones have been requested.
      *
-     * @param number 0-based, or {@link #CLOSE}
+     * @param number 0-based, or one of the negative constants, which have no reply
      */
     record Fetch(long number, String secret, ActorRef<Chunk> replyTo) implements KryoSerializable {
         static final int WINDOW = 4;
         static final long CLOSE = -1;
+
+        /** Shows that the reader is alive. Uitto 0.8 ignores it. */
+        public static final long HEARTBEAT = -2;
+
+        /** The receive timeout of a {@link Scanner}. Never sent. */
+        static final long SILENCE = -3;
 
         @Override
         public String toString() {

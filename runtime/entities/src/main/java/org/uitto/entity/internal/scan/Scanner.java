@@ -27,10 +27,14 @@ import org.uitto.tls.internal.operator.OperatorAccess;
 /**
  * The actor that serves the chunks of one scan. Its reader contacts it directly, because a proxy would repeat a slow
  * request at another replica. It does no work before the first request, and stops when the reader closes it, or has
- * been silent for a minute.
+ * been silent for some seconds.
  */
 public final class Scanner {
-    private static final Duration MAX_SILENCE = Duration.ofMinutes(1);
+    /** Counted in receive timeouts, so that a pause of this process is not taken for one of the reader. */
+    private static final int MAX_SILENT_SECONDS = 5;
+
+    /** A reader of Uitto 0.8 sends nothing while its consumer is busy. */
+    private static final int MAX_SILENT_SECONDS_WITHOUT_HEARTBEATS = 60;
 
     /** A chunk that takes longer is reported as pending, which shows that this node is alive. */
     private static final Duration MAX_REPLY_DELAY = Duration.ofMillis(500);
@@ -40,6 +44,12 @@ public final class Scanner {
 
     /** The chunks that the reader may still request. Each is written after the one before. */
     private final NavigableMap<Long, CompletableFuture<Chunk>> chunks = new TreeMap<>();
+
+    /** False while the reader may have timed out before it learned of this actor, or have chosen another replica. */
+    private boolean hasReader;
+
+    private boolean hasHeartbeats;
+    private int silentSeconds;
 
     private Scanner(ActorSystem<?> system, ChunkWriter writer) {
         this.system = system;
@@ -67,11 +77,13 @@ public final class Scanner {
         String secret =
                 OperatorAccess.get(system).isRequired() ? UUID.randomUUID().toString() : "";
         Behavior<Fetch> behavior = Behaviors.setup(context -> {
-            context.setReceiveTimeout(MAX_SILENCE, new Fetch(Fetch.CLOSE, secret, system.ignoreRef()));
+            context.setReceiveTimeout(Duration.ofSeconds(1), new Fetch(Fetch.SILENCE, secret, system.ignoreRef()));
+            Scanner scanner = new Scanner(system, writer);
             return Behaviors.receive(Fetch.class)
                     .onMessage(Fetch.class, fetch -> !fetch.secret().equals(secret), _ -> Behaviors.unhandled())
                     .onMessage(Fetch.class, fetch -> fetch.number() == Fetch.CLOSE, _ -> Behaviors.stopped())
-                    .onMessage(Fetch.class, new Scanner(system, writer)::onFetch)
+                    .onMessage(Fetch.class, fetch -> fetch.number() == Fetch.SILENCE, _ -> scanner.onSilence())
+                    .onMessage(Fetch.class, scanner::onFetch)
                     .onSignal(PostStop.class, _ -> {
                         writer.close();
                         return Behaviors.same();
@@ -82,9 +94,20 @@ public final class Scanner {
         return new Opened(Status.FOUND, node.name(), node.spawn(behavior, name), secret, timeMillis);
     }
 
+    private Behavior<Fetch> onSilence() {
+        silentSeconds++;
+        boolean isGone = hasReader
+                ? silentSeconds >= (hasHeartbeats ? MAX_SILENT_SECONDS : MAX_SILENT_SECONDS_WITHOUT_HEARTBEATS)
+                : silentSeconds >= MAX_SILENT_SECONDS || writer.isCrowded();
+        return isGone ? Behaviors.stopped() : Behaviors.same();
+    }
+
     private Behavior<Fetch> onFetch(Fetch fetch) {
+        hasReader = true;
+        hasHeartbeats |= fetch.number() == Fetch.HEARTBEAT;
+        silentSeconds = 0;
         if (fetch.number() < chunks.firstKey() || fetch.number() > chunks.lastKey() + Fetch.WINDOW) {
-            return Behaviors.same(); // A delayed copy of a request that has its reply.
+            return Behaviors.same(); // A heartbeat, or a delayed copy of a request that has its reply.
         }
         writer.onRequest();
         Executor executor = system.dispatchers().lookup(DispatcherSelector.blocking());

@@ -1,11 +1,13 @@
 package org.uitto.entity.internal.view;
 
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@linkplain ViewKeys positions} that a query selects. A <em>tie</em> is the rows of one entity that are equal in the
@@ -42,7 +44,7 @@ public record ViewRange(
         return new ViewRange(prefix, from, until, descends, merged, after);
     }
 
-    /** Returns a copy with prefixes of which none starts with another. An empty list becomes a prefix that no key has. */
+    /** Returns a copy with ascending prefixes of which none starts with another. An empty list becomes a prefix that no key has. */
     public ViewRange merging(List<byte[]> prefixes) {
         return new ViewRange(
                 new byte[0],
@@ -101,6 +103,18 @@ public record ViewRange(
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the position in this range of the row at an ordinary position; null if it is not selected. */
+    public byte @Nullable [] select(byte[] position) {
+        if (!isMerged()) {
+            return Arrays.compareUnsigned(lowest(), position) <= 0 && Arrays.compareUnsigned(position, end()) < 0
+                    ? position
+                    : null;
+        }
+        int found = Collections.binarySearch(merged, position, Arrays::compareUnsigned);
+        byte[] own = merged.get(Math.max(0, found >= 0 ? found : -found - 2));
+        return partWith(own).select(position) == null ? null : MergedPositions.of(own, position, own.length);
     }
 
     public Comparator<byte[]> order() {

@@ -1,6 +1,7 @@
 package org.uitto.replicated.internal.part;
 
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -66,6 +67,9 @@ public interface ProcedureCall {
 
         /** Returns the reply to a command that persists nothing. */
         Object read(InPart step);
+
+        /** Returns the replies of the running parts other than these to a command that needs no load. Omits each part that rejects it. */
+        Map<String, Object> readOtherParts(List<String> parts, Object command);
 
         /** Makes sure that the disk store has loaded what these commands need. A rehearsal only notes them. */
         void load(List<InPart> steps);

@@ -3,7 +3,9 @@ package org.uitto.replicated.internal.shared;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -328,6 +330,22 @@ final class ProcedureHandler implements CallHandler<SharedState> {
             } catch (RuntimeException e) {
                 throw fail(e);
             }
+        }
+
+        @Override
+        public Map<String, Object> readOtherParts(List<String> parts, Object command) {
+            Map<String, Object> all = new LinkedHashMap<>();
+            runners.forEach(state, (runner, _) -> {
+                String part = runner.row.name();
+                try {
+                    if (!parts.contains(part)) {
+                        all.put(part, transactions.read(state, new InPart(part, command), Handling.NONE));
+                    }
+                } catch (RuntimeException _) {
+                    // If the procedure uses that part, its caller names it, and then gets this failure.
+                }
+            });
+            return all;
         }
 
         @Override

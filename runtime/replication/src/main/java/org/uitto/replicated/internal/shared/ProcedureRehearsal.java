@@ -2,6 +2,7 @@ package org.uitto.replicated.internal.shared;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.part.ProcedureCall;
@@ -79,6 +80,11 @@ final class ProcedureRehearsal implements ProcedureCall.Source {
             }
         }
         throw new ProcedureCall.Interruption();
+    }
+
+    @Override
+    public Map<String, Object> readOtherParts(List<String> parts, Object command) {
+        return Map.of();
     }
 
     @Override

@@ -3,6 +3,7 @@ package org.uitto.entity.internal.view.index;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
@@ -12,7 +13,6 @@ import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.HeldRecords;
 import org.uitto.entity.internal.storage.RecordChange;
 import org.uitto.entity.internal.storage.SliceRange;
-import org.uitto.entity.internal.storage.StoredEntityCodec;
 import org.uitto.entity.internal.view.ExtendedViewRequest;
 import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.entity.internal.view.ViewReply;
@@ -22,8 +22,16 @@ import org.uitto.replicated.internal.protocol.Rejection;
 
 /** The rows of the views in a committed state, which stay readable while the replica continues. Thread-safe. */
 public final class HeldViews {
+    /**
+     * A range of a view.
+     *
+     * @param version {@link ViewRequest#LATEST} for the highest
+     * @param onSkipped receives the failed entities, with each batch of rows; null if one of them fails the query
+     */
+    public record Query(String name, int version, ViewRange range, @Nullable Consumer<List<String>> onSkipped) {}
+
     /** @param refusal why it could not serve a query at that moment; null if it could */
-    record HeldView(ViewState state, @Nullable Rejection refusal) {}
+    private record HeldView(ViewState state, @Nullable Rejection refusal, @Nullable Rejection refusalIfSkipping) {}
 
     private final EntityTypeKey<?> key;
     private final SliceRange slices;
@@ -44,29 +52,32 @@ public final class HeldViews {
             ViewIndex own = index;
             own.onCommitted(committed);
             this.views = own.views.stream()
-                    .map(view -> new HeldView(view, own.refusalOf(view, false, false)))
+                    .map(view -> new HeldView(view, own.refusalOf(view, false, false), own.refusalOf(view, false, true)))
                     .toList();
             this.recent = own.committedRows();
         }
     }
 
     /**
-     * Returns the rows in a range, in its order. The iterator blocks, and throws like this method.
+     * Returns the rows of a query, in its order. The iterator blocks, and throws like this method.
      *
-     * @param version {@link ViewRequest#LATEST} for the highest
+     * @param isFirstOnly whether it omits all but the first row of each entity
      * @param records supplies the entities of the same moment, or throws if they are no longer held
      * @throws RejectionException if this replica cannot serve the view
      */
-    public Iterator<ViewReply.Row> rows(String name, int version, ViewRange range, Supplier<HeldRecords> records) {
-        ViewState view = ViewIndex.find(views.stream().map(HeldView::state).toList(), name, version)
-                .orElseThrow(() -> new RejectionException(ViewIndex.missing(key, slices, index, name, version)));
+    public Iterator<ViewReply.Row> rows(Query query, boolean isFirstOnly, Supplier<HeldRecords> records) {
+        ViewState view = ViewIndex.find(views.stream().map(HeldView::state).toList(), query.name, query.version)
+                .orElseThrow(() -> new RejectionException(ViewIndex.missing(key, slices, index, query.name, query.version)));
         for (HeldView each : views) {
-            if (each.state().equals(view) && each.refusal() != null) {
-                throw new RejectionException(each.refusal());
+            Rejection refusal = query.onSkipped == null ? each.refusal : each.refusalIfSkipping;
+            if (each.state.equals(view) && refusal != null) {
+                throw new RejectionException(refusal);
             }
         }
+        ViewIndex own = Objects.requireNonNull(index);
+        FirstRowFilter filter = new FirstRowFilter(view.keys, query.range);
         return new BatchIterator<>() {
-            private @Nullable ViewRange rest = range;
+            private @Nullable ViewRange rest = query.range;
 
             @Override
             protected @Nullable List<ViewReply.Row> nextBatch() {
@@ -74,14 +85,20 @@ public final class HeldViews {
                 if (wanted == null) {
                     return null;
                 }
-                ViewReply page = scan(view, wanted, records.get());
-                rest = page.stoppedAt().length == 0 ? null : wanted.following(page.stoppedAt());
-                return page.rows();
+                HeldRecords held = records.get();
+                return held.read(stored -> {
+                    RowSource source = own.sourceOf(recent.get(), held, stored);
+                    ViewReply page = scan(view, wanted, query.onSkipped, source);
+                    rest = page.stoppedAt().length == 0 ? null : wanted.following(page.stoppedAt());
+                    return page.rows().stream()
+                            .filter(row -> !isFirstOnly || filter.isFirst(row, source))
+                            .toList();
+                });
             }
         };
     }
 
-    private ViewReply scan(ViewState view, ViewRange range, HeldRecords records) {
+    private ViewReply scan(ViewState view, ViewRange range, @Nullable Consumer<List<String>> onSkipped, RowSource source) {
         ViewIndex own = Objects.requireNonNull(index);
         ViewRequest<?> basic = new ViewRequest<>(
                 view.view.name(),
@@ -93,15 +110,15 @@ public final class HeldViews {
                 ViewQuery.MAX_PAGE_ROWS,
                 own.context.system().ignoreRef());
         var request = new ExtendedViewRequest<>(
-                basic, false, range.merged(), range.after(), new byte[0], 0, ExtendedViewRequest.NOT_DISTINCT);
-        ViewRows rows = recent.get();
-        StoredEntityCodec codec = own.store == null ? null : own.store.codec;
-        Object reply = records.read(stored ->
-                own.scan(view, new RowSource(key, slices, rows, stored == null, stored, codec), request, true));
-        if (reply instanceof Rejection rejection) {
-            throw new RejectionException(rejection);
+                basic, onSkipped != null, range.merged(), range.after(), new byte[0], 0, ExtendedViewRequest.NOT_DISTINCT);
+        Object result = own.scan(view, source, request, true);
+        if (!(result instanceof ViewReply reply)) {
+            throw new RejectionException((Rejection) result);
         }
-        return (ViewReply) reply;
+        if (onSkipped != null) {
+            onSkipped.accept(reply.skipped());
+        }
+        return reply;
     }
 
     /** Sorts the unwritten rows, which must happen once; see {@link UnwrittenRows#snapshot}. Blocks. */

@@ -3,7 +3,6 @@ package org.uitto.entity.records;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,26 +10,47 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.uitto.concurrent.internal.StageResults;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.View;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.ViewRow;
 
 /**
- * Reads the records of a view or a type. A long result is read at once. If that fails, and for a short one, it reads
- * the ids page by page, and the records of each page.
+ * Reads several records before protocol version 9, with the requests that a member of Uitto 0.8 understands. The result
+ * may mix moments. A long one is read at once. If that fails, and for a short one, it reads the ids page by page, and the
+ * records of each page.
  */
-final class RecordListing<T> {
+final class PagedRecordReader<T> {
     /** From this many records on, the further requests that open a bulk read cost less than a read for each. */
     private static final int MIN_BULK_COUNT = 100;
+
+    /** A replica serves a batch of reads without a pause, and holds all its replies in memory. */
+    private static final int MAX_PARALLEL_READS = 20;
 
     private final RecordCall<T, ?> call;
     private final Duration timeout;
     private final Map<String, T> found = new LinkedHashMap<>();
 
-    RecordListing(RecordCall<T, ?> call) {
+    PagedRecordReader(RecordCall<T, ?> call) {
         this.call = call;
         this.timeout = call.options.timeout();
+    }
+
+    /** Adds the records of {@code ids} to those that were found, and returns all. */
+    CompletionStage<Map<String, T>> getAll(List<String> ids) {
+        if (ids.isEmpty()) {
+            return completedFuture(found);
+        }
+        call.requirePending();
+        List<String> some = ids.subList(0, Math.min(ids.size(), MAX_PARALLEL_READS));
+        return StageResults.all(some.stream().map(call::get).toList()).thenCompose(values -> {
+            for (int i = 0; i < some.size(); i++) {
+                String id = some.get(i);
+                values.get(i).ifPresent(value -> found.put(id, value));
+            }
+            return getAll(ids.subList(some.size(), ids.size()));
+        });
     }
 
     /** Omits a record that has left the query's range since its row was read. */
@@ -39,7 +59,7 @@ final class RecordListing<T> {
             found.entrySet()
                     .removeIf(entry -> view.rowsOf(entry.getKey(), entry.getValue()).stream()
                             .noneMatch(row -> query.selects(row.key())));
-            return Collections.unmodifiableMap(found);
+            return found;
         });
     }
 
@@ -55,7 +75,7 @@ final class RecordListing<T> {
                     return inBulkOr(
                             cursor.isEmpty() ? ids.size() : 0,
                             Optional.of(query),
-                            () -> call.getAll(ids, found)
+                            () -> getAll(ids)
                                     .thenCompose(all -> page.next().isEmpty()
                                             ? completedFuture(all)
                                             : addRows(query, page.next())));
@@ -63,7 +83,7 @@ final class RecordListing<T> {
     }
 
     CompletionStage<Map<String, T>> all() {
-        return addIds(Optional.empty()).thenApply(all -> Collections.unmodifiableMap(new TreeMap<>(all)));
+        return addIds(Optional.empty()).thenApply(TreeMap::new);
     }
 
     private CompletionStage<Map<String, T>> addIds(Optional<String> after) {
@@ -73,7 +93,7 @@ final class RecordListing<T> {
                 .thenCompose(page -> inBulkOr(
                         after.isEmpty() ? page.entityIds().size() : 0,
                         Optional.empty(),
-                        () -> call.getAll(page.entityIds(), found)
+                        () -> getAll(page.entityIds())
                                 .thenCompose(
                                         all -> page.next().isEmpty() ? completedFuture(all) : addIds(page.next()))));
     }

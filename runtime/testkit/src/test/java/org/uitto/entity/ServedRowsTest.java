@@ -29,8 +29,10 @@ class ServedRowsTest {
     void disablesOnlyTheViewsThatReadTheClock(int nodeCount, boolean isOnDisk) {
         var overdue = view("overdue", (id, _) -> isLate ? List.of(View.row(Key.of(id), id)) : List.of());
         var labelled = view("labelled", (id, _) -> List.of(View.row(Key.of(id), isLate ? "overdue" : "open")));
-        var unordered = view("unordered", (id, lines) ->
-                List.of(View.row(Key.of(id), new ArrayList<>(isLate ? lines.all().reversed() : lines.all()))));
+        var unordered = view(
+                "unordered",
+                (id, lines) -> List.of(View.row(
+                        Key.of(id), new ArrayList<>(isLate ? lines.all().reversed() : lines.all()))));
         NotebookCluster cluster = NotebookCluster.stopped(1, nodeCount);
         cluster.settings().diskStoreChance(isOnDisk ? 1 : 0);
         cluster.nodes().forEach(node -> cluster.views.put(node, new View<?, ?>[] {overdue, labelled, unordered}));
@@ -47,7 +49,8 @@ class ServedRowsTest {
         cluster.world().runFor(Duration.ofSeconds(10));
 
         for (View<Lines, Object> view : List.of(overdue, labelled)) {
-            Throwable cause = assertThrows(CompletionException.class, () -> countOf(view, cluster)).getCause();
+            Throwable cause = assertThrows(CompletionException.class, () -> countOf(view, cluster))
+                    .getCause();
             String message = assertInstanceOf(ViewUnavailable.class, cause).toString();
             assertTrue(message.contains("unchanged entity \"anna\"") && message.contains("the clock"), message);
         }

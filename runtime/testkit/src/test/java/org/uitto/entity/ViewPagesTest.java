@@ -135,9 +135,15 @@ class ViewPagesTest {
     void aCountThatExceedsOneReplyHasOneStateOfTheGroup() {
         int largeCount = 11;
         // The only row of "anna" alternates between both ends of the range.
-        View<Lines, String> view = View.of(Notebook.KEY, "many", 1, (id, lines) -> id.equals("anna")
-                ? List.of(View.row(Key.of(0, lines.all().size() % 2 == 0 ? -1 : Integer.MAX_VALUE), ""))
-                : IntStream.range(0, 10_000).mapToObj(i -> View.row(Key.of(i % 2, i), "")).toList());
+        View<Lines, String> view = View.of(
+                Notebook.KEY,
+                "many",
+                1,
+                (id, lines) -> id.equals("anna")
+                        ? List.of(View.row(Key.of(0, lines.all().size() % 2 == 0 ? -1 : Integer.MAX_VALUE), ""))
+                        : IntStream.range(0, 10_000)
+                                .mapToObj(i -> View.row(Key.of(i % 2, i), ""))
+                                .toList());
         NotebookCluster single = NotebookCluster.stopped(1, 1);
         single.settings().diskStoreChance(1).initialVersion(ProtocolVersion.PRESENT);
         single.nodes().forEach(node -> single.views.put(node, new View<?, ?>[] {view}));
@@ -151,7 +157,9 @@ class ViewPagesTest {
 
         for (int i = 0; i < 3; i++) {
             assertEquals(largeCount * 5_000 + 1, single.join(all.prefix(0).count(TIMEOUT)));
-            assertEquals(largeCount * 10_000 + 1, single.join(all.prefixes(List.of(Key.of(0), Key.of(1))).count(TIMEOUT)));
+            assertEquals(
+                    largeCount * 10_000 + 1,
+                    single.join(all.prefixes(List.of(Key.of(0), Key.of(1))).count(TIMEOUT)));
         }
     }
 

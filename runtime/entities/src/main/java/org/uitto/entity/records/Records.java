@@ -136,7 +136,9 @@ public final class Records<T> {
         }
         List<String> different = ids.stream().distinct().toList();
         different.forEach(this::refFor); // Refuses an invalid id at once.
-        return read(call -> different.isEmpty() ? completedFuture(Map.of()) : call.records(heldReader().getAll(different, options.timeout()), paged -> paged.getAll(different)));
+        return read(call -> different.isEmpty()
+                ? completedFuture(Map.of())
+                : call.records(heldReader().getAll(different, options.timeout()), paged -> paged.getAll(different)));
     }
 
     /**

@@ -48,8 +48,7 @@ final class HeldCall {
         var hold = new ScanMessage.Hold<>(EntityTypeKey.SLICES);
         try {
             for (String part : new LinkedHashSet<>(call.parts())) {
-                held.put(part, (HeldEntities)
-                        source.read(new InPart(part, hold)));
+                held.put(part, (HeldEntities) source.read(new InPart(part, hold)));
             }
             source.readOtherParts(call.parts(), hold).forEach((part, state) -> held.put(part, (HeldEntities) state));
             return new TransactionOutcome.Running(

@@ -227,11 +227,12 @@ class LargeReadTest {
     @Test
     @Tag("thorough")
     void endsWhenTheHeapIsFull() {
-        byte[] ballast = new byte[(int) (Runtime.getRuntime().maxMemory() / 50)];
+        byte[] ballast = new byte[(int) (Runtime.getRuntime().maxMemory() / 20)]; // Beyond the garbage that is assumed.
         try (NotebookCluster cluster = start(NotebookCluster.LINE, 6)) {
             cluster.stopAll();
             ActorSystem<Void> system = cluster.start("a", "uitto.memory.limit = 1%", List.of());
             ClusterSharding.get(system).init(Entity.of(INVOICE, context -> new RecordBehavior<Invoice>(context) {}));
+            System.gc(); // Moves the ballast to the old generation.
 
             assertFails(
                     ReplicationException.Rejected.class,

@@ -68,8 +68,11 @@ class RecordMomentTest {
 
     static final EntityTypeKey<RecordCommand<Account>> ACCOUNT = RecordBehavior.typeKey("Account");
     static final EntityTypeKey<RecordCommand<Note>> NOTE = RecordBehavior.typeKey("Note");
-    static final View<Account, Done> BY_CENTS = View.of(ACCOUNT, "by-cents", 1, (_, account) ->
-            List.of(View.row(Key.of(account.cents())), View.row(Key.of(-account.cents()))));
+    static final View<Account, Done> BY_CENTS = View.of(
+            ACCOUNT,
+            "by-cents",
+            1,
+            (_, account) -> List.of(View.row(Key.of(account.cents())), View.row(Key.of(-account.cents()))));
 
     record Transfer(String from, String to) implements Procedure<Boolean> {
         @Override
@@ -105,7 +108,8 @@ class RecordMomentTest {
         cluster = new NotebookCluster(folder, NotebookCluster.LINE + "uitto.entities.store = " + store, "a");
         system = cluster.startAll(List.of());
         ClusterSharding.get(system)
-                .init(Entity.of(ACCOUNT, context -> new RecordBehavior<Account>(context) {}).withViews(BY_CENTS));
+                .init(Entity.of(ACCOUNT, context -> new RecordBehavior<Account>(context) {})
+                        .withViews(BY_CENTS));
         ClusterSharding.get(system).init(Entity.of(NOTE, context -> new RecordBehavior<Note>(context) {}));
     }
 
@@ -135,7 +139,9 @@ class RecordMomentTest {
     }
 
     private static List<Long> countAndTotalOf(Map<String, Account> accounts) {
-        return List.of((long) accounts.size(), accounts.values().stream().mapToLong(Account::cents).sum());
+        return List.of(
+                (long) accounts.size(),
+                accounts.values().stream().mapToLong(Account::cents).sum());
     }
 
     @ParameterizedTest
@@ -146,11 +152,15 @@ class RecordMomentTest {
             List<String> ids = fill(ACCOUNT, count, new Account(100, count == 30 ? "" : "x".repeat(8_000)));
             List<Long> expected = List.of((long) count, 100L * count);
             AtomicBoolean isRunning = new AtomicBoolean(true);
-            CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
-                for (int i = 0; isRunning.get(); i++) {
-                    join(Transactions.of(system).withTimeout(TIMEOUT).call(new Transfer("" + i % 10, "" + (count - 1 - i % 7))));
-                }
-            }, task -> Thread.ofPlatform().start(task));
+            CompletableFuture<Void> writer = CompletableFuture.runAsync(
+                    () -> {
+                        for (int i = 0; isRunning.get(); i++) {
+                            join(Transactions.of(system)
+                                    .withTimeout(TIMEOUT)
+                                    .call(new Transfer("" + i % 10, "" + (count - 1 - i % 7))));
+                        }
+                    },
+                    task -> Thread.ofPlatform().start(task));
             try {
                 IntStream.range(0, 60).forEach(i -> assertEquals(expected, countAndTotalOf(join(read(i, ids)))));
                 IntStream.range(0, 1_000)
@@ -170,7 +180,8 @@ class RecordMomentTest {
         start(store);
         fill(NOTE, 200, new Note("x".repeat(30_000)));
         EntityNode node = ClusterSharding.get(system).groupsOf(NOTE).node();
-        ON_NEXT_NOTE.set(() -> join(node.<Boolean>ask(NOTE.group(), replyTo -> new EntityCommand.Erase<>("7", replyTo), TIMEOUT)));
+        ON_NEXT_NOTE.set(() ->
+                join(node.<Boolean>ask(NOTE.group(), replyTo -> new EntityCommand.Erase<>("7", replyTo), TIMEOUT)));
 
         Set<String> ids = join(records(NOTE).all()).keySet();
 
@@ -190,7 +201,8 @@ class RecordMomentTest {
 
         assertEquals(ids, List.copyOf(notes.getAll(ids).keySet()));
         assertThrows(ReplicationException.Rejected.class, () -> notes.getAll(List.of("0", "empty")));
-        String message = assertThrows(ReplicationException.Rejected.class, notes::all).toString();
+        String message =
+                assertThrows(ReplicationException.Rejected.class, notes::all).toString();
         assertTrue(message.contains("Note \"empty\""), message);
     }
 
@@ -202,11 +214,17 @@ class RecordMomentTest {
         EntityNode node = ClusterSharding.get(system).groupsOf(ACCOUNT).node();
         var all = new ScanMessage.Selection(ACCOUNT.group(), 0, "", EntityTypeKey.SLICES, "", 0, ViewRange.ALL);
         List<CompletionStage<Boolean>> isOpened = IntStream.range(0, 600)
-                .mapToObj(_ -> node.<ScanMessage.Opened>query(ACCOUNT.group(), Consistency.linearizable(),
-                                replyTo -> new ScanMessage.Open<>(List.of(all), ScanMessage.Format.RECORDS, false, "", replyTo), TIMEOUT)
+                .mapToObj(_ -> node.<ScanMessage.Opened>query(
+                                ACCOUNT.group(),
+                                Consistency.linearizable(),
+                                replyTo -> new ScanMessage.Open<>(
+                                        List.of(all), ScanMessage.Format.RECORDS, false, "", replyTo),
+                                TIMEOUT)
                         .thenAccept(opened -> {
                             if (haveReadersStarted) {
-                                opened.scanner().tell(new ScanMessage.Fetch(ScanMessage.Fetch.HEARTBEAT, "", system.ignoreRef()));
+                                opened.scanner()
+                                        .tell(new ScanMessage.Fetch(
+                                                ScanMessage.Fetch.HEARTBEAT, "", system.ignoreRef()));
                             }
                         })
                         .handle((_, failure) -> failure == null))
@@ -216,7 +234,9 @@ class RecordMomentTest {
         IntStream.range(0, 3).forEach(i -> assertEquals(3, join(read(i, ids)).size()));
         Waiting.waitAtMost(Duration.ofSeconds(20))
                 .ignoreExceptions()
-                .until(() -> join(ClusterSharding.get(system).readRecords(ACCOUNT, Optional.empty(), TIMEOUT)).size() == 3);
+                .until(() -> join(ClusterSharding.get(system).readRecords(ACCOUNT, Optional.empty(), TIMEOUT))
+                                .size()
+                        == 3);
     }
 
     @Test

@@ -116,7 +116,13 @@ public final class EntityCommands {
         this.<RangeCommand.Check<Object>>define(
                 RangeCommand.Check.class, wholeGroup(), noOtherKeys(), EntityStateMachine::onRange);
         this.<OpenPart<Object>>define(OpenPart.class, wholeGroup(), noOtherKeys(), EntityStateMachine::onOpen);
-        for (Class<?> read : List.of(ScanMessage.Open.class, ScanMessage.OpenInLog.class, ScanMessage.Hold.class, ScanMessage.GetRecords.class, ScanMessage.ListRecords.class, ScanMessage.CountRows.class)) {
+        for (Class<?> read : List.of(
+                ScanMessage.Open.class,
+                ScanMessage.OpenInLog.class,
+                ScanMessage.Hold.class,
+                ScanMessage.GetRecords.class,
+                ScanMessage.ListRecords.class,
+                ScanMessage.CountRows.class)) {
             definitions.put(read, Objects.requireNonNull(definitions.get(ViewRequest.class)));
         }
         defineSplits();

@@ -259,8 +259,11 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
             }
             case ScanMessage.HeldRead<Command> read -> {
                 splits.readableUpTo(entities, read.endSlice());
-                yield Decision.of(entities, List.of(new Step.Reply(read.replyTo().unsafeUpcast(),
-                        HeldReadHandler.serve(context, Objects.requireNonNull(holds), entities, read))));
+                yield Decision.of(
+                        entities,
+                        List.of(new Step.Reply(
+                                read.replyTo().unsafeUpcast(),
+                                HeldReadHandler.serve(context, Objects.requireNonNull(holds), entities, read))));
             }
             case ScanMessage.Open<Command> open ->
                 onScan(entities, open, (group, hold) -> replyTo(entities, group, hold));

@@ -63,18 +63,32 @@ public final class HeldReader {
     public CompletionStage<Optional<Map<String, Object>>> getAll(List<String> ids, Duration timeout) {
         Map<String, Integer> places = new HashMap<>();
         ids.forEach(id -> places.put(id, places.size()));
-        return read(timeout, Comparator.comparing(record -> Objects.requireNonNull(places.get(record.id()))), (group, deadline) -> {
-            List<String> own = ids.stream().filter(id -> group.contains(key.sliceOf(id))).toList();
-            return own.isEmpty()
-                    ? completedFuture(List.of())
-                    : list(group, deadline, replyTo -> new ScanMessage.GetRecords<>(group.endSlice(), own, replyTo));
-        });
+        return read(
+                timeout,
+                Comparator.comparing(record -> Objects.requireNonNull(places.get(record.id()))),
+                (group, deadline) -> {
+                    List<String> own = ids.stream()
+                            .filter(id -> group.contains(key.sliceOf(id)))
+                            .toList();
+                    return own.isEmpty()
+                            ? completedFuture(List.of())
+                            : list(
+                                    group,
+                                    deadline,
+                                    replyTo -> new ScanMessage.GetRecords<>(group.endSlice(), own, replyTo));
+                });
     }
 
     /** Reads all records, in the order of their ids; empty before protocol version 9. */
     public CompletionStage<Optional<Map<String, Object>>> all(Duration timeout) {
-        return read(timeout, ListedRecord.BY_ID, (group, deadline) -> list(group, deadline,
-                replyTo -> new ScanMessage.ListRecords<>(selection(group, "", ViewRequest.LATEST, ViewRange.ALL), false, replyTo)));
+        return read(
+                timeout,
+                ListedRecord.BY_ID,
+                (group, deadline) -> list(
+                        group,
+                        deadline,
+                        replyTo -> new ScanMessage.ListRecords<>(
+                                selection(group, "", ViewRequest.LATEST, ViewRange.ALL), false, replyTo)));
     }
 
     Selection selection(SliceRange group, String view, int version, ViewRange range) {
@@ -85,9 +99,18 @@ public final class HeldReader {
             Duration timeout,
             Comparator<ListedRecord> order,
             BiFunction<SliceRange, Deadline, CompletionStage<List<ListedRecord>>> ofGroup) {
-        return RetryingQuery.run(router, timeout, (layout, deadline) -> ifSupported(layout, Consistency.linearizable(), deadline,
-                () -> StageResults.all(layout.ranges().stream().map(group -> ofGroup.apply(group, deadline)).toList())
-                        .thenApply(all -> ListedRecord.toMap(all.stream().flatMap(List::stream).toList(), order))));
+        return RetryingQuery.run(
+                router,
+                timeout,
+                (layout, deadline) -> ifSupported(
+                        layout,
+                        Consistency.linearizable(),
+                        deadline,
+                        () -> StageResults.all(layout.ranges().stream()
+                                        .map(group -> ofGroup.apply(group, deadline))
+                                        .toList())
+                                .thenApply(all -> ListedRecord.toMap(
+                                        all.stream().flatMap(List::stream).toList(), order))));
     }
 
     private CompletionStage<List<ListedRecord>> list(
@@ -102,9 +125,11 @@ public final class HeldReader {
         if (reply.rest().isEmpty()) {
             return completedFuture(reply.first().decode(key, codec));
         }
-        return CompletionStageConverter.of(node.system(), pages(reply.rest().get(), deadline)
-                        .mapConcat(chunk -> StatePage.of(chunk, codec).decode(key, codec))
-                        .runWith(Sink.seq(), node.system()))
+        return CompletionStageConverter.of(
+                        node.system(),
+                        pages(reply.rest().get(), deadline)
+                                .mapConcat(chunk -> StatePage.of(chunk, codec).decode(key, codec))
+                                .runWith(Sink.seq(), node.system()))
                 .thenApply(rest -> {
                     List<ListedRecord> all = new ArrayList<>(reply.first().decode(key, codec));
                     all.addAll(rest);
@@ -114,8 +139,14 @@ public final class HeldReader {
 
     /** Returns the result of a {@link ScanMessage.CountRows}. */
     CompletionStage<Long> countOf(Opened scan, Deadline deadline) {
-        return CompletionStageConverter.of(node.system(), pages(scan, deadline)
-                .runFold(0L, (sum, chunk) -> sum + ByteBuffer.wrap(chunk.bytes()).getInt(), node.system()));
+        return CompletionStageConverter.of(
+                node.system(),
+                pages(scan, deadline)
+                        .runFold(
+                                0L,
+                                (sum, chunk) ->
+                                        sum + ByteBuffer.wrap(chunk.bytes()).getInt(),
+                                node.system()));
     }
 
     private Source<Chunk, NotUsed> pages(Opened scan, Deadline deadline) {
@@ -133,7 +164,8 @@ public final class HeldReader {
             return read.get().thenApply(Optional::of);
         }
         return StageResults.all(layout.ranges().stream()
-                        .map(group -> hasNinthVersion(group, EntityTypeRouter.consistencyIn(layout, group.number(), level), deadline))
+                        .map(group -> hasNinthVersion(
+                                group, EntityTypeRouter.consistencyIn(layout, group.number(), level), deadline))
                         .toList())
                 .thenCompose(replies -> {
                     if (replies.contains(false)) {
@@ -157,9 +189,10 @@ public final class HeldReader {
                     return reply.status() == Status.CHANGED;
                 })
                 // A group before version 8 rejects the request.
-                .exceptionallyCompose(failure -> StageFailures.causeOf(failure) instanceof ReplicationException.Rejected refusal
-                                && ErrorCode.of(refusal) == ErrorCode.OTHER
-                        ? completedFuture(false)
-                        : failedFuture(failure));
+                .exceptionallyCompose(
+                        failure -> StageFailures.causeOf(failure) instanceof ReplicationException.Rejected refusal
+                                        && ErrorCode.of(refusal) == ErrorCode.OTHER
+                                ? completedFuture(false)
+                                : failedFuture(failure));
     }
 }

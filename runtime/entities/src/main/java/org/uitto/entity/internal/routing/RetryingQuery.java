@@ -61,7 +61,8 @@ final class RetryingQuery<T> {
             delay = BACKOFF.next(delay);
             router.node().schedule(pause, this::attempt);
         } else {
-            result.completeExceptionally(cause instanceof TimeoutException && lastRefusal != null ? lastRefusal : cause);
+            result.completeExceptionally(
+                    cause instanceof TimeoutException && lastRefusal != null ? lastRefusal : cause);
         }
     }
 }

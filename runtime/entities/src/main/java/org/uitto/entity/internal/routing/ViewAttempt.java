@@ -143,7 +143,8 @@ final class ViewAttempt {
     private CompletionStage<Long> countAtOnce(
             SliceRange group, ViewRange range, Function<ViewReply, CompletionStage<Long>> ifPartial) {
         return ask(group, range, Wanted.count(NO_POSITION, 0))
-                .thenCompose(reply -> reply.stoppedAt().length == 0 ? completedFuture((long) reply.count()) : ifPartial.apply(reply));
+                .thenCompose(reply ->
+                        reply.stoppedAt().length == 0 ? completedFuture((long) reply.count()) : ifPartial.apply(reply));
     }
 
     /**
@@ -151,35 +152,51 @@ final class ViewAttempt {
      * which one reply usually suffices. Merged prefixes have no cache.
      */
     private CompletionStage<Long> countMany(SliceRange group, ViewRange range, ViewReply partial) {
-        Supplier<CompletionStage<Long>> inParts = () -> countIn(group, range.following(partial.stoppedAt()), NO_POSITION, partial.count());
-        return held.ifSupported(layout, options.level(), deadline, () -> range.isMerged()
-                        ? countHeld(group, range)
-                        : inParts.get().thenCompose(_ -> countAtOnce(group, range, _ -> countHeld(group, range))))
+        Supplier<CompletionStage<Long>> inParts =
+                () -> countIn(group, range.following(partial.stoppedAt()), NO_POSITION, partial.count());
+        return held.ifSupported(
+                        layout,
+                        options.level(),
+                        deadline,
+                        () -> range.isMerged()
+                                ? countHeld(group, range)
+                                : inParts.get()
+                                        .thenCompose(_ -> countAtOnce(group, range, _ -> countHeld(group, range))))
                 .thenCompose(count -> count.isPresent() ? completedFuture(count.get()) : inParts.get());
     }
 
     private CompletionStage<Long> countHeld(SliceRange group, ViewRange range) {
         Selection rows = held.selection(group, name, version, range);
-        return this.<Opened>ask(group, (skipsFailed, replyTo) -> new CountRows<>(rows, skipsFailed, replyTo), _ -> List.of())
+        return this.<Opened>ask(
+                        group, (skipsFailed, replyTo) -> new CountRows<>(rows, skipsFailed, replyTo), _ -> List.of())
                 .thenCompose(scan -> held.countOf(scan, deadline));
     }
 
     /** Reads the records of the rows after {@code skipCount}, in any order; empty before protocol version 9. */
     CompletionStage<Optional<List<ListedRecord>>> records(ViewRange range, int skipCount) {
-        return held.ifSupported(layout, options.level(), deadline, () -> (skipCount == 0 ? recordsIn(range) : recordsAfter(range, skipCount))
-                .thenCompose(found -> checked(range, found.stream().map(ListedRecord::position).findFirst(), found)));
+        return held.ifSupported(
+                layout,
+                options.level(),
+                deadline,
+                () -> (skipCount == 0 ? recordsIn(range) : recordsAfter(range, skipCount))
+                        .thenCompose(found -> checked(
+                                range,
+                                found.stream().map(ListedRecord::position).findFirst(),
+                                found)));
     }
 
     private CompletionStage<List<ListedRecord>> recordsAfter(ViewRange range, int skipCount) {
-        return page(range, skipCount - 1, 1).thenCompose(lastSkipped -> lastSkipped.rows.isEmpty()
-                ? completedFuture(List.of())
-                : recordsIn(range.following(lastSkipped.rows.getFirst().position())));
+        return page(range, skipCount - 1, 1)
+                .thenCompose(lastSkipped -> lastSkipped.rows.isEmpty()
+                        ? completedFuture(List.of())
+                        : recordsIn(range.following(lastSkipped.rows.getFirst().position())));
     }
 
     private CompletionStage<List<ListedRecord>> recordsIn(ViewRange range) {
         return inAllGroups(group -> this.<Listed>ask(
                                 group,
-                                (skipsFailed, replyTo) -> new ListRecords<>(held.selection(group, name, version, range), skipsFailed, replyTo),
+                                (skipsFailed, replyTo) -> new ListRecords<>(
+                                        held.selection(group, name, version, range), skipsFailed, replyTo),
                                 reply -> reply.first().values().skipped())
                         .thenCompose(reply -> held.recordsOf(reply, deadline)))
                 .thenApply(all -> all.stream().flatMap(List::stream).toList());
@@ -239,9 +256,7 @@ final class ViewAttempt {
             return completedFuture(result);
         }
         return StageResults.all(QueryPart.allOf(range).stream()
-                        .filter(part -> found.isEmpty()
-                                || !part.isConfirmedBy(
-                                        range.unmerged(found.get())))
+                        .filter(part -> found.isEmpty() || !part.isConfirmedBy(range.unmerged(found.get())))
                         .map(this::check)
                         .toList())
                 .thenApply(_ -> result);
@@ -360,20 +375,35 @@ final class ViewAttempt {
     private CompletionStage<ViewReply> ask(SliceRange group, ViewRange range, Wanted wanted) {
         Request<ViewReply> request = (skipsFailed, replyTo) -> {
             var basic = new ViewRequest<>(
-                    name, version, group.endSlice(), range.lowest(), range.end(), range.isDescending(), wanted.limit, replyTo);
+                    name,
+                    version,
+                    group.endSlice(),
+                    range.lowest(),
+                    range.end(),
+                    range.isDescending(),
+                    wanted.limit,
+                    replyTo);
             var extended = new ExtendedViewRequest<>(
-                    basic, skipsFailed, range.merged(), range.after(), wanted.through, wanted.maxCount, wanted.distinctOffset);
+                    basic,
+                    skipsFailed,
+                    range.merged(),
+                    range.after(),
+                    wanted.through,
+                    wanted.maxCount,
+                    wanted.distinctOffset);
             return extended.hasOptions() ? extended : basic;
         };
         return ask(group, request, ViewReply::skipped);
     }
 
     /** Skips failed entities only after no replica has been able to serve all. */
-    private <Reply> CompletionStage<Reply> ask(SliceRange group, Request<Reply> request, Function<Reply, List<String>> skippedIn) {
+    private <Reply> CompletionStage<Reply> ask(
+            SliceRange group, Request<Reply> request, Function<Reply, List<String>> skippedIn) {
         if (options.onSkipped() == null) {
             return send(group, request, false);
         }
-        CompletionStage<Reply> reply = groupsWithFailures.contains(group) ? send(group, request, true) : preferComplete(group, request);
+        CompletionStage<Reply> reply =
+                groupsWithFailures.contains(group) ? send(group, request, true) : preferComplete(group, request);
         return reply.thenApply(found -> {
             List<String> ids = skippedIn.apply(found);
             if (!ids.isEmpty()) {

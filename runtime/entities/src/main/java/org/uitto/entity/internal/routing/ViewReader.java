@@ -102,7 +102,12 @@ public final class ViewReader<Value> {
                 attempt -> (start.isPresent()
                                 ? attempt.page(start.get(), limit)
                                 : attempt.page(range, skipCount, limit)
-                                        .thenCompose(found -> attempt.checked(range, found.all().stream().map(ViewReply.Row::position).findFirst(), found)))
+                                        .thenCompose(found -> attempt.checked(
+                                                range,
+                                                found.all().stream()
+                                                        .map(ViewReply.Row::position)
+                                                        .findFirst(),
+                                                found)))
                         .thenApply(found -> pageOf(range, found, limit)));
     }
 
@@ -150,14 +155,19 @@ public final class ViewReader<Value> {
     }
 
     /** Reads the records of the rows after {@code skipCount}, in their order; empty before protocol version 9. */
-    public CompletionStage<Optional<Map<String, Object>>> records(ViewRange range, int skipCount, Options options, Duration timeout) {
+    public CompletionStage<Optional<Map<String, Object>>> records(
+            ViewRange range, int skipCount, Options options, Duration timeout) {
         return run(options, timeout, attempt -> attempt.records(range, skipCount))
                 .thenApply(found -> found.map(records -> ListedRecord.toMap(records, ListedRecord.orderOf(range))));
     }
 
     private <T> CompletionStage<T> run(
             Options options, Duration timeout, Function<ViewAttempt, CompletionStage<T>> query) {
-        return RetryingQuery.run(router, timeout, (layout, deadline) -> new ViewAttempt(router, key, name, version, layout, options, deadline).run(query));
+        return RetryingQuery.run(
+                router,
+                timeout,
+                (layout, deadline) ->
+                        new ViewAttempt(router, key, name, version, layout, options, deadline).run(query));
     }
 
     private ViewRow<Value> decode(ViewRange range, ViewReply.Row row) {

@@ -48,7 +48,9 @@ public record ChunkReader(EntityNode node, Opened opened, String subject, Durati
         /** Returns the failure of the read that has used the scan. */
         public ReplicationException forCaller() {
             String message = String.valueOf(getMessage());
-            return isTemporary ? new ReplicationException.NotLeader(message) : new ReplicationException.Rejected(message);
+            return isTemporary
+                    ? new ReplicationException.NotLeader(message)
+                    : new ReplicationException.Rejected(message);
         }
     }
 
@@ -104,7 +106,12 @@ public record ChunkReader(EntityNode node, Opened opened, String subject, Durati
     }
 
     /** Repeats a request with growing timeouts, because a slow network needs more than the first. */
-    private void fetch(long number, Duration silence, AtomicBoolean isClosed, AtomicInteger idleHeartbeats, CompletableFuture<Chunk> result) {
+    private void fetch(
+            long number,
+            Duration silence,
+            AtomicBoolean isClosed,
+            AtomicInteger idleHeartbeats,
+            CompletableFuture<Chunk> result) {
         if (isClosed.get()) {
             return;
         }

@@ -106,7 +106,8 @@ public final class EntityScan {
                 .completionTimeout(timeout)
                 .runWith(Sink.seq(), node.system());
         return CompletionStageConverter.direct(all)
-                .thenApply(found -> ListedRecord.toMap(found, view.isEmpty() ? ListedRecord.BY_ID : ListedRecord.orderOf(range)));
+                .thenApply(found ->
+                        ListedRecord.toMap(found, view.isEmpty() ? ListedRecord.BY_ID : ListedRecord.orderOf(range)));
     }
 
     /** Returns the Raft groups that have the types, each of which has its own moment. */

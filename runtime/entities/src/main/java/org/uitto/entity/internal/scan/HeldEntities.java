@@ -3,7 +3,6 @@ package org.uitto.entity.internal.scan;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Map;
-import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.BooleanSupplier;
@@ -89,8 +88,10 @@ public final class HeldEntities implements AutoCloseable {
     }
 
     private RejectionException ended() {
-        return new RejectionException(new Rejection(codeOfEnd, "The read of " + slices.groupOf(key())
-                + " cannot continue at the same moment of the log, because " + endReason + ". Repeat it."));
+        return new RejectionException(new Rejection(
+                codeOfEnd,
+                "The read of " + slices.groupOf(key()) + " cannot continue at the same moment of the log, because "
+                        + endReason + ". Repeat it."));
     }
 
     private <T> T read(Supplier<T> query) {

@@ -33,7 +33,8 @@ public record ScanHandler(StateMachineContext context, EntityNode node) {
             return new Opened(Status.CHANGED, "", system.ignoreRef(), "", 0);
         } else if (request.selections().isEmpty()
                 && !Objects.requireNonNull(context.storage()).isVersionKnown().getAsBoolean()) {
-            throw new RejectionException(new Rejection(ErrorCode.READ_DELAYED, "The replica has not joined its group yet."));
+            throw new RejectionException(
+                    new Rejection(ErrorCode.READ_DELAYED, "The replica has not joined its group yet."));
         } else if (version < ProtocolVersion.EIGHTH) {
             throw new RejectionException(Rejection.of(
                     "A read of one moment needs protocol version 8. Update all nodes, then run \"uitto upgrade\"."));

@@ -28,10 +28,17 @@ public final class HeldViews {
      * @param version {@link ViewRequest#LATEST} for the highest
      * @param onSkipped receives the failed entities, with each batch of rows; null if one of them fails the query
      */
-    public record Query(String name, int version, ViewRange range, @Nullable Consumer<List<String>> onSkipped) {}
+    public record Query(
+            String name,
+            int version,
+            ViewRange range,
+            @Nullable Consumer<List<String>> onSkipped) {}
 
     /** @param refusal why it could not serve a query at that moment; null if it could */
-    private record HeldView(ViewState state, @Nullable Rejection refusal, @Nullable Rejection refusalIfSkipping) {}
+    private record HeldView(
+            ViewState state,
+            @Nullable Rejection refusal,
+            @Nullable Rejection refusalIfSkipping) {}
 
     private final EntityTypeKey<?> key;
     private final SliceRange slices;
@@ -52,7 +59,8 @@ public final class HeldViews {
             ViewIndex own = index;
             own.onCommitted(committed);
             this.views = own.views.stream()
-                    .map(view -> new HeldView(view, own.refusalOf(view, false, false), own.refusalOf(view, false, true)))
+                    .map(view ->
+                            new HeldView(view, own.refusalOf(view, false, false), own.refusalOf(view, false, true)))
                     .toList();
             this.recent = own.committedRows();
         }
@@ -67,7 +75,8 @@ public final class HeldViews {
      */
     public Iterator<ViewReply.Row> rows(Query query, boolean isFirstOnly, Supplier<HeldRecords> records) {
         ViewState view = ViewIndex.find(views.stream().map(HeldView::state).toList(), query.name, query.version)
-                .orElseThrow(() -> new RejectionException(ViewIndex.missing(key, slices, index, query.name, query.version)));
+                .orElseThrow(
+                        () -> new RejectionException(ViewIndex.missing(key, slices, index, query.name, query.version)));
         for (HeldView each : views) {
             Rejection refusal = query.onSkipped == null ? each.refusal : each.refusalIfSkipping;
             if (each.state.equals(view) && refusal != null) {
@@ -98,7 +107,8 @@ public final class HeldViews {
         };
     }
 
-    private ViewReply scan(ViewState view, ViewRange range, @Nullable Consumer<List<String>> onSkipped, RowSource source) {
+    private ViewReply scan(
+            ViewState view, ViewRange range, @Nullable Consumer<List<String>> onSkipped, RowSource source) {
         ViewIndex own = Objects.requireNonNull(index);
         ViewRequest<?> basic = new ViewRequest<>(
                 view.view.name(),
@@ -110,7 +120,13 @@ public final class HeldViews {
                 ViewQuery.MAX_PAGE_ROWS,
                 own.context.system().ignoreRef());
         var request = new ExtendedViewRequest<>(
-                basic, onSkipped != null, range.merged(), range.after(), new byte[0], 0, ExtendedViewRequest.NOT_DISTINCT);
+                basic,
+                onSkipped != null,
+                range.merged(),
+                range.after(),
+                new byte[0],
+                0,
+                ExtendedViewRequest.NOT_DISTINCT);
         Object result = own.scan(view, source, request, true);
         if (!(result instanceof ViewReply reply)) {
             throw new RejectionException((Rejection) result);

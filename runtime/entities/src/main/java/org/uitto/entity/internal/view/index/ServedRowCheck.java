@@ -29,14 +29,23 @@ final class ServedRowCheck {
     private static final int MAX_BYTES_PER_RUN = 4 << 20;
     private static final int OVERHEAD_BYTES_PER_ENTITY = 200;
 
+    /** A replica that starts has just computed its rows, and has much other work. */
+    private static final long INITIAL_DELAY_MILLIS = 10_000;
+
     private final ViewIndex index;
     private final KryoCodec codec;
+    private final long createdMillis;
     private volatile int slice;
     private volatile String afterId = "";
 
     ServedRowCheck(ViewIndex index) {
         this.index = index;
         this.codec = index.functions.codec();
+        this.createdMillis = index.context.clock().getAsLong();
+    }
+
+    boolean isDue() {
+        return Math.abs(index.context.clock().getAsLong() - createdMillis) >= INITIAL_DELAY_MILLIS;
     }
 
     /** Holds the committed state, on the replica's thread. The result blocks, and must be run once. */
@@ -104,15 +113,15 @@ final class ServedRowCheck {
 
         private boolean differs(ViewKeys view, String id, RestingValue state, EntityRows computed)
                 throws KryoSerializationException {
-            List<byte[]> keys = records.read(stored -> index.sourceOf(recent, records, stored).keysOf(view, id));
+            List<byte[]> keys = records.read(
+                    stored -> index.sourceOf(recent, records, stored).keysOf(view, id));
             if (keys.stream().anyMatch(ViewKeys::isFailure)) {
                 return false;
             } else if (!Arrays.deepEquals(keys.toArray(), computed.keysIn(view).toArray())) {
                 return true;
             }
             EntityRows onHeap = recent.byEntity().find(slice, id);
-            List<RestingValue> values =
-                    keys.stream().map(computed::valueAt).toList();
+            List<RestingValue> values = keys.stream().map(computed::valueAt).toList();
             if (onHeap != null
                     && IntStream.range(0, keys.size())
                             .allMatch(i -> onHeap.valueAt(keys.get(i)).hasBytesOf(values.get(i)))) {

@@ -196,5 +196,4 @@ final class StoredRowCounts {
                 ? StoredView.keysIn(Objects.requireNonNull(version).get(keys.entityKey(slice, id)))
                 : rows.keysIn(keys);
     }
-
 }

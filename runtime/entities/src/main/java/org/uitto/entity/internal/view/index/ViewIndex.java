@@ -259,7 +259,7 @@ public final class ViewIndex implements RecordChange.Reader {
         List<ViewState> served = views.stream()
                 .filter(view -> view.isReady && (store == null || view.isChecked) && !view.hasDifference())
                 .toList();
-        return builder == null || served.isEmpty() || committed.count() == 0
+        return builder == null || served.isEmpty() || committed.count() == 0 || !servedRows.isDue()
                 ? Optional.empty()
                 : Optional.of(servedRows.prepare(served));
     }

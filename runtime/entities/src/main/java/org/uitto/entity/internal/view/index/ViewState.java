@@ -77,7 +77,8 @@ final class ViewState {
     void onChangedRows(String entityId) {
         if (nondeterminism == null) {
             nondeterminism = "is disabled, because its function now returns other rows for the unchanged entity \""
-                    + printable(entityId) + "\". It must not depend on the clock, a setting, a random value or the order of a set."
+                    + printable(entityId)
+                    + "\". It must not depend on the clock, a setting, a random value or the order of a set."
                     + " Put a time into the key, and pass the present time as a bound of the query";
             LOG.error("{} {}. See UittoViewFailed in docs/operate/runbook.md.", view, nondeterminism);
         }
@@ -96,7 +97,8 @@ final class ViewState {
     }
 
     Optional<String> difference() {
-        return Optional.ofNullable(nondeterminism).or(() -> differingSources.stream().findFirst().map(ViewState::describeDifference));
+        return Optional.ofNullable(nondeterminism)
+                .or(() -> differingSources.stream().findFirst().map(ViewState::describeDifference));
     }
 
     private static String describeDifference(String source) {

@@ -58,7 +58,7 @@ class ServedRowsTest {
     }
 
     private static View<Lines, Object> view(String name, BiFunction<String, Lines, List<View.Row<Object>>> rows) {
-        return View.of(Notebook.KEY, name, 1, rows::apply);
+        return View.of(Notebook.KEY, name, 1, rows);
     }
 
     private static long countOf(View<Lines, ?> view, NotebookCluster cluster) {

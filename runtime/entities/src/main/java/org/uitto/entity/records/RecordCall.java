@@ -65,7 +65,7 @@ final class RecordCall<T, Result> {
                         },
                         system.executionContext());
         forward(outcome, result, options.executor());
-        var unused = result.whenComplete((_, _) -> {
+        var _ = result.whenComplete((_, _) -> {
             timer.cancel();
             endAsk();
         });

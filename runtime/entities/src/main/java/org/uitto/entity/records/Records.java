@@ -209,7 +209,7 @@ public final class Records<T> {
         CompletionStage<Done> previous =
                 Objects.requireNonNullElse(lastUpdates.put(id, ended), completedFuture(Done.done()));
         previous.thenAccept(turn::complete);
-        var unused = ended.thenRun(() -> lastUpdates.remove(id, ended));
+        var _ = ended.thenRun(() -> lastUpdates.remove(id, ended));
         return result;
     }
 

@@ -137,7 +137,7 @@ public final class EntityTypeRouter {
 
     /** Starts the query. Its result goes to the router. */
     private void startQuery() {
-        var unused = layout();
+        var _ = layout();
     }
 
     /** Returns the latest known layout, without a query; null if there is none yet. */
@@ -201,7 +201,7 @@ public final class EntityTypeRouter {
 
     /** Makes the new group's proxy find the leader and open its session while the parent's proxy drains, which shortens the pause. */
     private void connect(Split split) {
-        var unused = node.<Integer>ask(
+        var _ = node.<Integer>ask(
                 GroupLayout.nameOf(key, split.number()),
                 replyTo -> new SplitCommand.CountSlices<>(split.endSlice(), replyTo),
                 CHECK_INTERVAL);
@@ -461,7 +461,7 @@ public final class EntityTypeRouter {
                                                     + Durations.format(timeout))
                                     : new TimeoutException("Timed out after " + Durations.format(timeout)
                                             + " while determining the number of groups of entity type " + key.name())));
-            var unused = inTime.whenComplete((known, failure) -> {
+            var _ = inTime.whenComplete((known, failure) -> {
                 if (failure == null) {
                     attempt(known);
                 } else {
@@ -471,7 +471,7 @@ public final class EntityTypeRouter {
         }
 
         void attempt(GroupLayout known) {
-            var unused = completedFuture(known)
+            var _ = completedFuture(known)
                     .thenCompose(used -> request.apply(used, remaining()))
                     .whenComplete((reply, failure) -> {
                         if (failure == null) {

@@ -74,7 +74,7 @@ public final class HeldEntities implements AutoCloseable {
 
     /** Keeps the state from being released as idle. Throws if it has been released. */
     private void requireHeld() {
-        var unused = contents();
+        var _ = contents();
     }
 
     private Contents contents() {

@@ -122,7 +122,7 @@ public final class Scanner {
                         MAX_REPLY_DELAY,
                         () -> reply.complete(Chunk.of(Status.PENDING, "", 0)),
                         system.executionContext());
-        var unused = reply.thenAccept(chunk -> {
+        var _ = reply.thenAccept(chunk -> {
             timer.cancel();
             fetch.replyTo().tell(chunk);
         });

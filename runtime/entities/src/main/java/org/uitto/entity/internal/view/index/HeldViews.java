@@ -139,6 +139,6 @@ public final class HeldViews {
 
     /** Sorts the unwritten rows, which must happen once; see {@link UnwrittenRows#snapshot}. Blocks. */
     public void sortRecentRows() {
-        var unused = recent.get();
+        var _ = recent.get();
     }
 }

@@ -35,8 +35,8 @@ final class ServedRowCheck {
     private final ViewIndex index;
     private final KryoCodec codec;
     private final long createdMillis;
-    private volatile int slice;
-    private volatile String afterId = "";
+    private int slice;
+    private String afterId = "";
 
     ServedRowCheck(ViewIndex index) {
         this.index = index;
@@ -87,7 +87,7 @@ final class ServedRowCheck {
                     lengthBytes += OVERHEAD_BYTES_PER_ENTITY;
                     check(entity.getKey(), entity.getValue());
                 }
-                slice = slice + 1;
+                slice++;
                 afterId = "";
             }
         }

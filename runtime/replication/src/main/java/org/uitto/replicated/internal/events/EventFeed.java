@@ -135,7 +135,13 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
     public record AwaitRetained(long index, CompletableFuture<Void> done) implements Input {}
 
     /** A request for the {@link HistoryPurge}, which defines them. Its future fails if the history is unavailable. */
-    public non-sealed interface PurgeRequest extends Input {}
+    public sealed interface PurgeRequest extends Input
+            permits HistoryPurge.SetFilter,
+                    HistoryPurge.Retain,
+                    HistoryPurge.Rewrite,
+                    HistoryPurge.GetMark,
+                    HistoryPurge.SetMark,
+                    HistoryPurge.Purged {}
 
     /** Raft's reply with log entries. */
     record LogEntries(Entries entries) implements Input {}
@@ -201,39 +207,40 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
 
     @Override
     public Receive<Input> createReceive() {
-        return newReceiveBuilder()
-                .onMessage(Applied.class, this::onApplied)
-                .onMessage(ReadRequest.class, message -> onRequest(new Reader(message.request())))
-                .onMessage(
-                        EntityReadRequest.class,
-                        message -> onEntityRequest(
-                                new Reader(message.request().unfiltered()),
-                                message.request().entityId()))
-                .onMessage(PartReadRequest.class, message -> onPartRequest(message.request()))
-                .onMessage(Filtered.class, filtered -> {
-                    reply(filtered.reader(), filtered.page());
-                    return this;
-                })
-                .onMessage(Failed.class, failed -> {
-                    fail(failed.reader(), failed.cause());
-                    return this;
-                })
-                .onMessage(LogEntries.class, this::onLog)
-                .onMessage(AwaitRetained.class, this::onAwaitRetained)
-                .onMessage(HistoryTask.class, message -> {
-                    message.step().run();
-                    return this;
-                })
-                .onMessage(PurgeRequest.class, request -> {
-                    purge.handle(request, openHistory(), applied.lastIndex());
-                    if (request instanceof HistoryPurge.SetFilter) {
-                        entityIndex.ifPresent(index -> index.tell(new EntityEventIndex.Clear()));
-                    }
-                    return this;
-                })
-                .onMessageEquals(Tick.INSTANCE, this::onTick)
-                .onMessageEquals(Tick.IDLE_PARTS, this::onIdlePartsDue)
-                .build();
+        return newReceiveBuilder().onAnyMessage(this::onInput).build();
+    }
+
+    private Behavior<Input> onInput(Input input) {
+        return switch (input) {
+            case Applied message -> onApplied(message);
+            case ReadRequest(var request) -> onRequest(new Reader(request));
+            case EntityReadRequest(var request) ->
+                onEntityRequest(new Reader(request.unfiltered()), request.entityId());
+            case PartReadRequest(var request) -> onPartRequest(request);
+            case Filtered filtered -> {
+                reply(filtered.reader(), filtered.page());
+                yield this;
+            }
+            case Failed failed -> {
+                fail(failed.reader(), failed.cause());
+                yield this;
+            }
+            case LogEntries entries -> onLog(entries);
+            case AwaitRetained request -> onAwaitRetained(request);
+            case HistoryTask task -> {
+                task.step().run();
+                yield this;
+            }
+            case PurgeRequest request -> {
+                purge.handle(request, openHistory(), applied.lastIndex());
+                if (request instanceof HistoryPurge.SetFilter) {
+                    entityIndex.ifPresent(index -> index.tell(new EntityEventIndex.Clear()));
+                }
+                yield this;
+            }
+            case Tick.INSTANCE -> onTick();
+            case Tick.IDLE_PARTS -> onIdlePartsDue();
+        };
     }
 
     private SharedLog sharedLog() {

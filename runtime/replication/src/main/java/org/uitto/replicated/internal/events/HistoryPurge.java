@@ -63,19 +63,17 @@ public final class HistoryPurge {
     }
 
     void handle(EventFeed.PurgeRequest request, EventHistory history, long appliedIndex) {
-        if (request instanceof SetFilter update) {
-            filter = update.filter();
-        } else if (request instanceof Purged purged) {
-            purgedIndex = purged.index();
-        } else if (request instanceof Retain retain) {
-            history.applied(0, appliedIndex);
-            history.await(new EventFeed.AwaitRetained(retain.index(), retain.done()));
-        } else if (request instanceof Rewrite rewrite) {
-            rewrite(rewrite, history.main(), history.pending());
-        } else if (request instanceof GetMark query) {
-            history.main().request(new RewritableHistory.GetMark(query.found()), query.found());
-        } else if (request instanceof SetMark update) {
-            history.main().request(new RewritableHistory.SetMark(update.mark(), update.stored()), update.stored());
+        switch (request) {
+            case SetFilter update -> filter = update.filter();
+            case Purged purged -> purgedIndex = purged.index();
+            case Retain retain -> {
+                history.applied(0, appliedIndex);
+                history.await(new EventFeed.AwaitRetained(retain.index(), retain.done()));
+            }
+            case Rewrite rewrite -> rewrite(rewrite, history.main(), history.pending());
+            case GetMark query -> history.main().request(new RewritableHistory.GetMark(query.found()), query.found());
+            case SetMark update ->
+                history.main().request(new RewritableHistory.SetMark(update.mark(), update.stored()), update.stored());
         }
     }
 
@@ -94,7 +92,7 @@ public final class HistoryPurge {
                 new RewritableHistory.Rewrite(
                         page -> current.apply(withoutRetiredParts(page, ofRewrite), ofRewrite), maxPages(), rewritten),
                 rewritten);
-        var unused = CompletableFuture.allOf(emptied, rewritten).whenComplete((_, failure) -> {
+        var _ = CompletableFuture.allOf(emptied, rewritten).whenComplete((_, failure) -> {
             if (failure == null) {
                 request.done().complete(null);
             } else {

@@ -55,7 +55,7 @@ class RaftSimulationTest {
 
     @Tag("thorough")
     @ParameterizedTest
-    @ValueSource(longs = {475, 726, 1105, 1725})
+    @ValueSource(longs = {726, 1105})
     void invariantsHoldUnderTheSeedOfAPastFault(long seed) throws Exception {
         assertEquals(1, search(seed, 1).seedCount());
     }

@@ -5,6 +5,7 @@ import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +74,10 @@ final class NodeFixture implements AutoCloseable {
     final ManualScheduler time;
     final TestProbe<Sent> peers;
     final TestProbe<Sent> hellos;
+
+    /** The messages of snapshot transfers, with their receivers. */
+    final TestProbe<Map.Entry<NodeId, SnapshotTransfer>> transfers;
+
     final TestProbe<StateMachineNotification> stateMachine;
     final TestProbe<QuiescenceNotice> quiescenceNotices;
     final AtomicReference<String> halted = new AtomicReference<>("");
@@ -88,19 +93,29 @@ final class NodeFixture implements AutoCloseable {
     private ActorRef<RaftInput> node;
 
     NodeFixture(NodeId... voters) {
+        this(Map.of(SnapshotStorage.STORE_SETTING, "pekko.persistence.no-snapshot-store"), voters);
+    }
+
+    static NodeFixture withSnapshotsIn(Path folder, NodeId... voters) {
+        String store = "pekko.persistence.snapshot-store.local";
+        return new NodeFixture(Map.of(SnapshotStorage.STORE_SETTING, store, store + ".dir", folder.toString()), voters);
+    }
+
+    private NodeFixture(Map<String, String> snapshotSettings, NodeId... voters) {
         String name = "bench-" + BENCHES.incrementAndGet();
         this.journal = ScriptedJournal.of(name);
         this.kit = ActorTestKit.create(ConfigFactory.parseString("scripted { class = \""
                         + ScriptedJournal.class.getName()
                         + "\", plugin-dispatcher = \"pekko.actor.default-dispatcher\" }")
                 .withValue("scripted.script", ConfigValueFactory.fromAnyRef(name))
-                .withFallback(ConfigFactory.parseString(LogStore.JOURNAL_SETTING + " = scripted\n"
-                        + SnapshotStorage.STORE_SETTING + " = pekko.persistence.no-snapshot-store"))
+                .withFallback(ConfigFactory.parseString(LogStore.JOURNAL_SETTING + " = scripted"))
+                .withFallback(ConfigFactory.parseMap(snapshotSettings))
                 .withFallback(ManualScheduler.config())
                 .withFallback(ConfigFactory.load()));
         this.time = ManualScheduler.of(kit.system());
         this.peers = kit.createTestProbe();
         this.hellos = kit.createTestProbe();
+        this.transfers = kit.createTestProbe();
         this.stateMachine = kit.createTestProbe();
         this.quiescenceNotices = kit.createTestProbe();
         this.voters = List.of(voters);
@@ -172,7 +187,7 @@ final class NodeFixture implements AutoCloseable {
 
                     @Override
                     public void send(NodeId to, SnapshotTransfer message) {
-                        // No peer of this bench has or wants a snapshot.
+                        transfers.getRef().tell(Map.entry(to, message));
                     }
                 },
                 kit.spawn(Behaviors.<StateMachineNotification>receiveMessage(notice -> {

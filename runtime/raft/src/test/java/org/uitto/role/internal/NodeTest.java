@@ -10,12 +10,14 @@ import static org.uitto.role.internal.NodeFixture.C;
 import static org.uitto.role.internal.NodeFixture.ELECTION_TIMEOUT;
 import static org.uitto.role.internal.NodeFixture.TIMEOUT;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.core.PeerMessage.AppendEntries;
@@ -37,7 +39,9 @@ import org.uitto.log.LogMutation.TermAndVoteSaved;
 import org.uitto.log.LogPosition;
 import org.uitto.log.Member;
 import org.uitto.log.Payloads;
+import org.uitto.log.SnapshotInfo;
 import org.uitto.log.TermAndVote;
+import org.uitto.log.store.SnapshotTransfer;
 import org.uitto.role.DiskStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
@@ -121,6 +125,24 @@ class NodeTest {
             assertInstanceOf(
                     Conflict.class, fixture.sent(AppendEntriesReply.class).outcome());
             assertEquals(3, fixture.status().log().durableIndex());
+        }
+    }
+
+    /** The leader sends such a learner no further entries until it has a snapshot. */
+    @Test
+    void aNodeWithoutASnapshotFetchesAStateBeyondItsLogOnlyFromItsLeader(@TempDir Path folder) {
+        try (NodeFixture fixture = NodeFixture.withSnapshotsIn(folder, A, B, C)
+                .inheritingState(true)
+                .withStored()
+                .start()
+                .recovered()) {
+            fixture.receive(1, append(1, LogPosition.ZERO, entry(1, 1)));
+            var snapshot = new SnapshotInfo(new LogPosition(1, 9), Configuration.of(List.of(A, B, C)), 100, 0);
+
+            fixture.node().tell(new RaftInput.ReplaceState(snapshot, C));
+            fixture.node().tell(new RaftInput.ReplaceState(snapshot, B));
+
+            fixture.transfers.expectMessage(TIMEOUT, Map.entry(B, new SnapshotTransfer.FetchChunk(A, snapshot, 0)));
         }
     }
 

@@ -429,6 +429,16 @@ class RecordRewriterTest {
     }
 
     @Test
+    void theReleaseBeforeAJacksonMigrationReadsOldData() throws Exception {
+        Release newer = migrating(Extended.class, Filling.class).storing(Extended.class, "{\"money\":\"5\"}");
+        assertEquals(new Extended("5", "EUR"), newer.record(0).state(newer.kryo));
+
+        Release older = migrating(Extended.class, Forward.class).openingSnapshotOf(newer);
+
+        assertEquals(new Extended("5", null), older.record(0).state(older.kryo));
+    }
+
+    @Test
     void aClassCanChangeAgainAfterItsJacksonMigrationWasDropped() throws Exception {
         Release second =
                 migrating(Extended.class, Renaming.class).storing(Extended.class, "{\"sum\":\"5\",\"currency\":null}");

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.util.ByteString;
@@ -88,6 +89,7 @@ public final class ReplicaHarness implements AutoCloseable {
     public final ActorRef<ReplicaInput> replica;
     public final ActorRef<StateMachineNotification> notices;
 
+    private final CompletableFuture<ReplicaContext<?, ?, ?>> started = new CompletableFuture<>();
     private long nextIndex = 1;
     private long nextNumber = 1;
     private long nextAttempt = 1;
@@ -139,7 +141,11 @@ public final class ReplicaHarness implements AutoCloseable {
                 () -> false,
                 _ -> kit.system().ignoreRef(),
                 new SnapshotFolders(SnapshotDisk.none(), new NodeId("a"), new GroupId("g"), () -> 0));
-        this.replica = kit.spawn(Replica.create(parts, new Words(signals), () -> {}));
+        this.replica = kit.spawn(Behaviors.setup(context -> {
+            Behavior<ReplicaInput> phase = Behavior.start(Replica.create(parts, new Words(signals), () -> {}), context);
+            started.complete(((Replica<?, ?, ?>) phase).replica);
+            return phase;
+        }));
         this.notices = given.get(60, TimeUnit.SECONDS);
         SessionEntry opening = new SessionEntry(TIME_MILLIS, 60_000, 10, ProxyAddress.NO_OWNER);
         committed(new EntryBatch(
@@ -347,5 +353,10 @@ public final class ReplicaHarness implements AutoCloseable {
         awaitProcessed();
         asker.expectNoMessage(MOMENT);
         proxy.expectNoMessage(MOMENT);
+    }
+
+    /** Starts a snapshot whatever the size of the log, as the end of a migration does. */
+    void forceSnapshot() {
+        replica.tell(new ReplicaInput.RunTask(() -> started.join().snapshots.takeSoon()));
     }
 }

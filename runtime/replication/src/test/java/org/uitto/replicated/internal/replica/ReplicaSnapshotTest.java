@@ -20,6 +20,7 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.LogPosition;
@@ -157,6 +158,23 @@ class ReplicaSnapshotTest {
 
             assertEquals(
                     new SnapshotOutcome(SnapshotOutcome.Result.FAILED, 0, Optional.of("the disk is full")), outcome);
+        }
+    }
+
+    @Tag("thorough")
+    @Test
+    void repeatsAForcedSnapshotThatTheLogStoreHasRefused() throws Exception {
+        try (ReplicaHarness idle =
+                new ReplicaHarness(ReplicaHarness.settings(1_000, 1_000_000, 10_000, 10_000, 1_000_000))) {
+            idle.forceSnapshot();
+            long index =
+                    idle.raft.expectMessageClass(SnapshotTaken.class, TIMEOUT).index();
+
+            idle.notices.tell(new SnapshotEnded(Optional.of("a peer is reading its slot")));
+
+            assertEquals(
+                    index,
+                    idle.raft.expectMessageClass(SnapshotTaken.class, TIMEOUT).index());
         }
     }
 

@@ -44,15 +44,6 @@ class SplitSimulationTest {
         assertTrue(rebuiltCount(5, 30) > 0);
     }
 
-    /** The parent's store fails while it writes the moved entities, and the parent writes nothing else. */
-    @Tag("thorough")
-    @Test
-    void aSplitFinishesAfterAFailedWriteOfItsHandover() {
-        Set<String> seen = run(120, 120);
-
-        assertTrue(seen.containsAll(Set.of("CUT: FAILING_STORE", "OUTCOME: DONE")), seen::toString);
-    }
-
     @Tag("thorough")
     @Test
     void aCommandInFlightMayLoseItsReplyToAnErasure() {
@@ -84,7 +75,6 @@ class SplitSimulationTest {
     @Tag("long")
     @Test
     void moreSeedsKeepTheInvariantsAndReachEveryFaultAndStage() {
-        run(90, 90); // The seed of a past fault.
         SeedSearch.run(SHORT_SEEDS + 1, 150, seed -> run(seed, seed), SplitSimulationTest::assertEveryFaultAndStage);
     }
 

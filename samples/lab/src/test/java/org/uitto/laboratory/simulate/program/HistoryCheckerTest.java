@@ -24,20 +24,23 @@ import org.uitto.replicated.internal.protocol.ErrorCode;
 /** Shows that the checker notices each kind of wrong history. */
 class HistoryCheckerTest {
     private static final String ID = "anna";
-    private static final Program PROGRAM = new Program(
-            Program.Style.EVENT_SOURCED,
-            Program.StateKind.IMMUTABLE,
-            Set.of(Feature.STASH, Feature.STOP),
-            List.of(),
-            List.of());
-
-    private final ReferenceModel entity = new ReferenceModel(PROGRAM, ID);
+    private Program program = programWith(Feature.STASH, Feature.STOP);
+    private final ReferenceModel entity = new ReferenceModel(program, ID);
     private final List<Request> requests = new ArrayList<>();
     private final List<EntityEvent> stream = new ArrayList<>();
 
+    private static Program programWith(Feature... features) {
+        return new Program(
+                Program.Style.EVENT_SOURCED, Program.StateKind.IMMUTABLE, Set.of(features), List.of(), List.of());
+    }
+
     private Request send(Kind kind) {
         long id = requests.size() + 1L;
-        Request request = new Request(ID, new Action(kind, id, 500, false, ID, List.of(id), ""), 10 * id, "c1");
+        return send(new Action(kind, id, 500, false, ID, List.of(id), ""));
+    }
+
+    private Request send(Action action) {
+        Request request = new Request(ID, action, 10 * action.id(), "c1");
         request.attemptCount = 1;
         requests.add(request);
         return request;
@@ -58,7 +61,7 @@ class HistoryCheckerTest {
     }
 
     private void check() {
-        new HistoryChecker(PROGRAM, false, requests, Set.of(), Map.of())
+        new HistoryChecker(program, false, requests, Set.of(), Map.of())
                 .check(stream, Map.of(ID, entity.view(Action.of(Kind.GET, 0))));
     }
 
@@ -119,6 +122,38 @@ class HistoryCheckerTest {
         send(Kind.ADD).failures.add(new TimeoutException());
 
         assertViolation("An accepted command has no effect");
+    }
+
+    @Test
+    void acceptsTheLostRejectionOfAStashedDuplicate() {
+        Request add = send(Kind.ADD);
+        add.failures.add(new TimeoutException());
+
+        program = programWith(Feature.UNIQUE);
+        assertViolation("An accepted command has no effect");
+        program = programWith(Feature.UNIQUE, Feature.STASH);
+        assertDoesNotThrow(this::check);
+        assertTrue(add.hasLostRejection);
+    }
+
+    @Test
+    void acceptsTheLostRejectionOfAStashedCommandThatBreaksAView() {
+        send(Action.breakingView(1)).failures.add(new TimeoutException());
+
+        assertDoesNotThrow(this::check);
+        program = programWith();
+        assertViolation("An accepted command has no effect");
+    }
+
+    @Test
+    void acceptsAnOlderLeadersRejectionOnlyForARemovedField() {
+        Request add = send(Kind.ADD);
+        add.failures.add(
+                ErrorCode.HANDLER_FAILED.attachTo(new ReplicationException.Rejected("A release has removed a field")));
+
+        assertViolation("A command failed");
+        add.mayMeetRemovedField = true;
+        assertDoesNotThrow(this::check);
     }
 
     @Test

@@ -22,7 +22,7 @@ import picocli.CommandLine;
 /** Runs the first seeds of {@code simulate --releases}. A run throws if it differs from the reference model. */
 class ProgramReleasesTest {
     /** A seed of the releases that uses Jackson. The timed search starts there, because a slow machine runs only a few. */
-    static final long JACKSON_SEED = 1_088;
+    private static final long JACKSON_SEED = 1_088;
 
     static Set<String> runReleases(long firstSeed, long lastSeed) {
         return LongStream.rangeClosed(firstSeed, lastSeed)

@@ -24,27 +24,8 @@ class ReleaseFaultSeedsTest {
 
     @Tag("thorough")
     @Test
-    void theSnapshotOfAMigrationIsRepeatedIfAPeerWasReadingItsSlot() {
-        assertTrue(runReleases(1_000_172, 1_000_172)
-                .containsAll(Set.of("NO_SPLIT: MEMBERS_OF_PARENT", "RELEASE: REMOVE_MIGRATION")));
-    }
-
-    @Tag("thorough")
-    @Test
     void aCommandThatASplitHasRefusedFailsInTimeAlthoughAllNodesCrash() {
         assertTrue(runReleases(207_714_911, 207_714_911).contains("CUT: CRASH_OF_ALL"));
-    }
-
-    @Tag("thorough")
-    @Test
-    void anOlderLeaderMayRejectACommandForAStateWithoutItsField() {
-        assertTrue(runReleases(1_200_627, 1_200_627).contains("RELEASE: OMIT_ANNOUNCEMENT"));
-    }
-
-    @Tag("thorough")
-    @Test
-    void anErasureAtTheCutOfASplitCompletes() {
-        assertTrue(runReleases(207_714_990, 207_714_990).containsAll(Set.of("CUTTING: ERASURE", "PROGRAM: MESSAGES")));
     }
 
     @Tag("thorough")

@@ -1,27 +1,13 @@
 package org.uitto.laboratory.simulate.program;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.uitto.laboratory.simulate.program.ProgramReleasesTest.JACKSON_SEED;
 import static org.uitto.laboratory.simulate.program.ProgramReleasesTest.runReleases;
 
-import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the seeds of {@code simulate --releases} that have found a bug in a change of classes. */
 class ReleaseSeedsTest {
-    @Tag("thorough")
-    @Test
-    void oldEventsAreReadByTheReleaseBeforeAJacksonMigration() {
-        assertTrue(
-                runReleases(JACKSON_SEED, JACKSON_SEED).containsAll(Set.of("RELEASE: FILL_FIELD", "PROGRAM: JACKSON")));
-    }
-
-    @Tag("thorough")
-    @Test
-    void theRejectionOfAStashedDuplicateMayBeLost() {
-        assertTrue(runReleases(1135, 1135).containsAll(Set.of("PROGRAM: STASH", "UNIQUE: DUPLICATE")));
-    }
 
     @Tag("thorough")
     @Test

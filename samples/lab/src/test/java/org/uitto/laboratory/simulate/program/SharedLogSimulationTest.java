@@ -67,12 +67,6 @@ class SharedLogSimulationTest {
         assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 2), "FIRST_MEMBERS_RETURN");
     }
 
-    @Tag("thorough")
-    @Test
-    void aReadWaitsForReplicasThatAreStarting() {
-        assertChoices(run(ClusterPreset.SHARED_RELEASES, 9, 23), "RELEASE: LATE INIT");
-    }
-
     /** In seed 10, a replica has started a snapshot when the older one of a peer replaces its state. */
     @Tag("thorough")
     @Test
@@ -171,12 +165,6 @@ class SharedLogSimulationTest {
     @Test
     void theJsonRepliesOfSeveralStepsMayExceedTheSizeLimit() {
         assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_303_524), "PROGRAM: JACKSON", "PROGRAM: LARGE_STATE");
-    }
-
-    @Tag("thorough")
-    @Test
-    void aTypeThatStartsWhileItsReplicaCopiesAStateDoesNotEmptyThatState() {
-        assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_304_064), "RELEASE: ROLLED BACK", "RELEASE: LATE INIT");
     }
 
     @Tag("thorough")

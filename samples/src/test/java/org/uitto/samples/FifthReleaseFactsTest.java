@@ -107,8 +107,8 @@ class FifthReleaseFactsTest {
     }
 
     private void runFifth(Class<?> event, long net, String reply, Runnable check) throws Exception {
-        try (PaymentProcess process =
-                new PaymentProcess(folder, ReleasedJar.pathOfFifth(), node(event), Long.toString(net))) {
+        try (ReleasedProcess process = new ReleasedProcess(
+                folder, ReleasedJar.pathOfFifth(), PaymentNode.class, node(event), Long.toString(net))) {
             process.awaitOutput(PaymentNode.REPLY + reply);
             check.run();
             process.stop();

@@ -45,7 +45,7 @@ class JacksonDowngradeTest {
                     .filter(entry -> entry.matches(".*(jackson|lz4|paranamer)[^/]*\\.jar"))
                     .collect(Collectors.joining(File.pathSeparator, File.pathSeparator, ""));
     private final Map<String, Integer> ports = new TreeMap<>(Map.of("a", PortAllocator.next()));
-    private final Map<String, PaymentProcess> nodes = new TreeMap<>();
+    private final Map<String, ReleasedProcess> nodes = new TreeMap<>();
     private final String contact = "127.0.0.1:" + ports.get("a");
     private final ActorSystem<Void> client =
             PaymentNode.start(PaymentNode.settings(0) + "uitto.contact-points = [\"" + contact + "\"]");
@@ -55,7 +55,7 @@ class JacksonDowngradeTest {
 
     @AfterEach
     void stopAll() {
-        nodes.values().forEach(PaymentProcess::close);
+        nodes.values().forEach(ReleasedProcess::close);
         client.terminate();
         client.getWhenTerminated().toCompletableFuture().join();
     }
@@ -153,8 +153,8 @@ class JacksonDowngradeTest {
                         outcome -> outcome.result() == SnapshotOutcome.Result.NOTHING_NEW && outcome.index() > 0);
     }
 
-    private PaymentProcess deploy(String node, String uitto, String receipt) throws Exception {
-        PaymentProcess running = nodes.get(node);
+    private ReleasedProcess deploy(String node, String uitto, String receipt) throws Exception {
+        ReleasedProcess running = nodes.get(node);
         if (running != null) {
             running.stop();
         }
@@ -166,8 +166,8 @@ class JacksonDowngradeTest {
                 uitto { node = %s, data-directory = "%s" }
                 """.formatted(node, folder.resolve(node)));
         ports.forEach((name, port) -> settings.append("uitto.members." + name + " = \"127.0.0.1:" + port + "\"\n"));
-        PaymentProcess started =
-                new PaymentProcess(folder, uitto + File.pathSeparator + compile(receipt), settings.toString());
+        ReleasedProcess started = new ReleasedProcess(
+                folder, uitto + File.pathSeparator + compile(receipt), PaymentNode.class, settings.toString());
         nodes.put(node, started);
         return started;
     }

@@ -29,7 +29,7 @@ class ProceduresBesideOldNodeTest {
             var anna = tx.entityRefFor(PaymentNode.KEY, "anna");
             String before = tx.<Pay, String>read(anna, replyTo -> new Pay(0, replyTo));
             if (net != 0) {
-                var unused = tx.<Pay, String>write(anna, replyTo -> new Pay(net, replyTo));
+                var _ = tx.<Pay, String>write(anna, replyTo -> new Pay(net, replyTo));
             }
             if (net < 0) {
                 throw new ArithmeticException(before);
@@ -53,11 +53,12 @@ class ProceduresBesideOldNodeTest {
                         port, ConfigUtil.quoteString(folder.resolve("data").toString()));
         ActorSystem<Void> client =
                 PaymentNode.start(PaymentNode.settings(0) + "uitto.contact-points = [\"127.0.0.1:" + port + "\"]");
-        try (PaymentProcess old = new PaymentProcess(folder, seventh, settings, "1")) {
+        try (ReleasedProcess old = new ReleasedProcess(folder, seventh, PaymentNode.class, settings, "1")) {
             old.awaitOutput(PaymentNode.REPLY + paid(1));
             BlockingTransactions plain = Transactions.of(client).blocking();
-            BlockingTransactions keyed =
-                    Transactions.of(client).withIdempotencyKey("key", "3").blocking();
+            BlockingTransactions keyed = Transactions.of(client)
+                    .withIdempotencyKey("anna", "key", "3")
+                    .blocking();
 
             assertEquals(paid(1), plain.call(new Replace(2)));
             assertEquals(paid(2), keyed.call(new Replace(3)));

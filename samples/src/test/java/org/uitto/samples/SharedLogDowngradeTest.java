@@ -65,7 +65,7 @@ class SharedLogDowngradeTest {
 
         for (String data : List.of("original", "restored")) {
             for (int round = 0; round < 2; round++) { // The second follows a start of this release without the setting.
-                try (PaymentProcess old = new PaymentProcess(folder, sixth, settings(data))) {
+                try (ReleasedProcess old = new ReleasedProcess(folder, sixth, PaymentNode.class, settings(data))) {
                     old.awaitOutput("uitto/entities-Payment/a in journal uitto.journal cannot be recovered");
                     old.stop();
                 }

@@ -25,13 +25,13 @@ import org.uitto.kryo.Removed;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.EventSourcedBehavior;
+import org.uitto.replicated.IdempotentRef;
 import org.uitto.replicated.ReplicationException;
 
-/** Restarts one node with other versions of a class, and then repeats large commands or rebuilds. */
+/** Restarts one node with other versions of a class, and then repeats commands or rebuilds. */
 @Tag("thorough")
 class ChangedClassesClusterTest {
     private static final EntityTypeKey<Pay> KEY = EntityTypeKey.create(Pay.class, "Account");
-    private static final int RECEIPT_BYTES = 1_000_000;
 
     /** An event. Its classes share one id. */
     interface Payment extends KryoSerializable {
@@ -54,8 +54,7 @@ class ChangedClassesClusterTest {
         }
     }
 
-    @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    record Pay(Payment payment, byte[] receipt, ActorRef<Long> replyTo) implements KryoSerializable {}
+    record Pay(Payment payment, ActorRef<Long> replyTo) implements KryoSerializable {}
 
     private static final class Account extends EventSourcedBehavior<Pay, Payment, Long> {
         Account(String id) {
@@ -90,20 +89,18 @@ class ChangedClassesClusterTest {
     }
 
     @Test
-    void theLatestLargeCommandsAreRecognizedAfterAFieldIsRemoved() {
+    void onlyARepeatWithAFingerprintIsRecognizedAfterAFieldIsRemoved() {
         start(Second.class);
-        for (int i = 1; i <= 18; i++) {
-            assertEquals(i, joined(payOnce("key" + i, new Second(1, 1))));
-        }
-        assertEquals(1, joined(payOnce("key1", new Second(1, 1))));
+        assertEquals(1, joined(payOnce(account().withIdempotencyKey("plain"), new Second(1, 1))));
+        assertEquals(2, joined(payOnce(withFingerprint(), new Second(1, 1))));
 
         start(Third.class);
 
-        assertEquals(3, joined(payOnce("key3", new Third(1))));
-        assertEquals(18, joined(payOnce("key18", new Third(1))));
-        assertFails(ReplicationException.IdempotencyKeyReused.class, payOnce("key18", new Third(2)));
-        assertFails(ReplicationException.UnknownOutcome.class, payOnce("key2", new Third(1)));
-        assertEquals(19, pay(new Third(1)));
+        assertEquals(2, joined(payOnce(withFingerprint(), new Third(1))));
+        assertFails(
+                ReplicationException.IdempotencyKeyReused.class,
+                payOnce(account().withIdempotencyKey("plain"), new Third(1)));
+        assertEquals(3, pay(new Third(1)));
     }
 
     @Test
@@ -150,13 +147,15 @@ class ChangedClassesClusterTest {
     }
 
     private long pay(Payment payment) {
-        return joined(account().<Long>ask(replyTo -> new Pay(payment, new byte[0], replyTo), TIMEOUT));
+        return joined(account().<Long>ask(replyTo -> new Pay(payment, replyTo), TIMEOUT));
     }
 
-    private CompletionStage<Long> payOnce(String key, Payment payment) {
-        return account()
-                .withIdempotencyKey(key)
-                .ask(replyTo -> new Pay(payment, new byte[RECEIPT_BYTES], replyTo), TIMEOUT);
+    private IdempotentRef<Pay> withFingerprint() {
+        return account().withIdempotencyKey("key").withFingerprint("pay 1");
+    }
+
+    private static CompletionStage<Long> payOnce(IdempotentRef<Pay> account, Payment payment) {
+        return account.ask(replyTo -> new Pay(payment, replyTo), TIMEOUT);
     }
 
     private RebuildReport rebuild() {

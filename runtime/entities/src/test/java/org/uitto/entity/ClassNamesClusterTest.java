@@ -190,7 +190,8 @@ class ClassNamesClusterTest {
                         "RecordCommand$Replaced",
                         "SequenceBehavior$Reserve",
                         "SequenceBehavior$Reserved",
-                        "org.uitto.entity.transactions.CallRequest"),
+                        "org.uitto.entity.transactions.CallRequest",
+                        "org.uitto.entity.transactions.OwnedCall"),
                 ClassPathIndex.subtypesOf(KryoSerializable.class, getClass().getClassLoader()).stream()
                         .filter(type -> !type.getProtectionDomain()
                                 .getCodeSource()

@@ -62,7 +62,7 @@ class RequestAuthorizationTest {
         MessageCommand.CopiesErased MessageCommand.Deliver MessageCommand.EraseCopies MessageCommand.GetPeers
         MessageCommand.GetRoutes MessageCommand.GetStatus MessageCommand.Pause MessageCommand.Probe MessageCommand.Resume
         MoveCommand.GetProgress MoveCommand.Measure MoveCommand.SendChunk MoveCommand.WriteChunk
-        RangeCommand.Check RangeCommand.Watch Transact.Echo Transact.Header
+        RangeCommand.Check RangeCommand.Watch Transact.Header
         OperatorMessage.Login
         PieceMessage.Chunk
         RebuildCommand.ListEntities RebuildCommand.Rebuild

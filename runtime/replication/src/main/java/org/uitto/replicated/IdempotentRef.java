@@ -57,7 +57,7 @@ public final class IdempotentRef<Command> implements AskableRef<Command>, Intern
     }
 
     /**
-     * Returns a reference whose commands are compared by {@code fingerprint} alone, and are not stored with the key.
+     * Returns a reference whose commands are compared by {@code fingerprint} alone, so that a repeat is recognized after any class change.
      *
      * @param fingerprint text of any length that is equal only for repeats, such as the method, path and body of an HTTP request, or their hash
      * @throws IllegalArgumentException if it is empty

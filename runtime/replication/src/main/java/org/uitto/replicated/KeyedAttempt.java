@@ -9,7 +9,7 @@ public interface KeyedAttempt {
     interface Provisional {}
 
     /**
-     * Returns the command that stands for all attempts, with the same reply-to reference. The key compares and keeps it in their place, and a
+     * Returns the command that stands for all attempts, with the same reply-to reference. The key compares it in their place, and a
      * group with an earlier protocol version receives it instead.
      */
     Object standIn();

@@ -43,7 +43,7 @@ public record OldVersions(boolean isComplete, List<Use> found) {
         STASH,
         /** The durable messages in the outbox and the inbox. */
         MESSAGES,
-        /** The replies that are kept for sessions and idempotency keys, and the first commands of those keys. */
+        /** The replies that are kept for sessions and idempotency keys. */
         REPLIES
     }
 

@@ -194,7 +194,7 @@ public abstract sealed class ReplicationException extends RuntimeException imple
         }
     }
 
-    /** The {@linkplain IdempotentRef idempotency key} was used with a different command. This one had no effect. */
+    /** The {@linkplain IdempotentRef idempotency key} was used with a different command, with other versions of its classes, or before an erasure. This one had no effect. */
     public static final class IdempotencyKeyReused extends Rejected {
         private static final long serialVersionUID = 1;
 

@@ -86,7 +86,7 @@ class ScalaTransactionsTest {
       await(transactions.submit(_.write(north)(Barn.Add(5, _))))
       assertEquals(2, await(move(3)).getValue)
       assertThrows(classOf[ReplicationException.Refused], () => await(move(3)))
-      for (_ <- 1 to 2) transactions.in("main").withIdempotencyKey("count", "south").run { tx =>
+      for (_ <- 1 to 2) transactions.in("main").withIdempotencyKey("anna", "count", "south").run { tx =>
         tx.put(Barn.NoteKey, "1", Barn.Note("south", tx.get(Barn.NoteKey, "1").fold(0)(_.sacks) + tx.read(south)(Barn.Count(_))))
       }
 

@@ -61,7 +61,10 @@ final class ProblemResponses {
     private static ResponseEntity<ProblemDetail> of(Throwable failure, boolean isRead) {
         return switch (failure) {
             case ReplicationException.IdempotencyKeyReused _ ->
-                response(422, "The idempotency key was already used for a different request.", isRead);
+                response(
+                        422,
+                        "The idempotency key was already used by a request that may have taken effect. This one differs from it, or can no longer be repeated.",
+                        isRead);
             case ReplicationException.DuplicateKey duplicate -> {
                 var response = response(409, "The value of " + duplicate.constraint() + " is already in use.", false);
                 Objects.requireNonNull(response.getBody()).setProperty("constraint", duplicate.constraint());

@@ -170,7 +170,7 @@ class EntityStoreTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void erasesTheStateAndTheIdempotencyKeysFromAllFiles(boolean isOnDisk) {
+    void erasesTheStateFromAllFilesAndKeepsTheIdempotencyKeys(boolean isOnDisk) {
         NotebookCluster cluster = started(isOnDisk);
         String keyPrefix = new String(KeyRows.prefixOf(0, "id").bytes(), StandardCharsets.ISO_8859_1);
         for (int i = 0; i < 2; i++) {
@@ -184,7 +184,9 @@ class EntityStoreTest {
         cluster.join(cluster.client().erasure().awaitCompletion(Notebook.KEY, "id", Duration.ofMinutes(1)));
 
         assertFalse(isStored(cluster, "secret"));
-        assertFalse(isStored(cluster, keyPrefix));
+        assertTrue(isStored(cluster, keyPrefix));
+        assertThrows(CompletionException.class, () -> cluster.writeOnce("id", "secret."));
+        assertFalse(isStored(cluster, "secret"));
     }
 
     @ParameterizedTest

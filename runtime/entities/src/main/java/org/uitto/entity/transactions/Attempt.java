@@ -107,6 +107,7 @@ final class Attempt implements Transaction {
         if (commanded.contains(id) || (records.containsKey(id) && records.get(id).isWritten)) {
             throw afterWrite("read", id);
         }
+        writes.used.add(entity.getTypeKey(), id.entityId);
         return (Reply)
                 reads.read(entity.getTypeKey(), new ShardingEnvelope<>(id.entityId, command.apply(client.noReplyTo())));
     }
@@ -145,6 +146,7 @@ final class Attempt implements Transaction {
         Known known = records.get(id);
         if (known == null) {
             forgetIfMany();
+            writes.used.add(type, entityId);
             known = known(reads.get(type, entityId));
             records.put(id, known);
         } else {
@@ -206,7 +208,9 @@ final class Attempt implements Transaction {
     private <Value> List<ViewRow<Value>> rows(ViewQuery<Value> query, OptionalInt limit) {
         requireProtectable(query);
         requireUnaffected("list", query.view().typeKey(), written -> written.findSelected(query));
-        return reads.rows(query, limit);
+        List<ViewRow<Value>> rows = reads.rows(query, limit);
+        rows.forEach(row -> writes.used.add(query.view().typeKey(), row.entityId()));
+        return rows;
     }
 
     private void requireProtectable(ViewQuery<?> query) {
@@ -266,6 +270,7 @@ final class Attempt implements Transaction {
                 .toList();
         List<RecordCommand.Current<?>> replies = reads.getSelected(type, unknown);
         for (int i = 0; i < unknown.size(); i++) {
+            writes.used.add(type, unknown.get(i));
             records.put(new Id(type, unknown.get(i)), known(replies.get(i)));
         }
         Map<String, T> found = new LinkedHashMap<>();

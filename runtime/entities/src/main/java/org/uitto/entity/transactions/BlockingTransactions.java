@@ -23,10 +23,8 @@ public final class BlockingTransactions {
     }
 
     /** Returns a copy for one repeatable call; see {@link Transactions#withIdempotencyKey}. */
-    public BlockingTransactions withIdempotencyKey(String idempotencyKey, String requestFingerprint) {
-        return transactions
-                .withIdempotencyKey(idempotencyKey, requestFingerprint)
-                .blocking();
+    public BlockingTransactions withIdempotencyKey(String owner, String key, String fingerprint) {
+        return transactions.withIdempotencyKey(owner, key, fingerprint).blocking();
     }
 
     /** Runs a procedure on the leader, and commits its writes; see {@link Transactions#call}. */

@@ -23,12 +23,14 @@ final class CallExpansion {
 
     private final TransactionClient client;
     private final CallRequest call;
+    private final TransactionKey key;
     private final WriteSteps writes;
     private final ProcedureCall.Source source;
 
-    CallExpansion(TransactionClient client, CallRequest call, ProcedureCall.Source source) {
+    CallExpansion(TransactionClient client, CallRequest call, TransactionKey key, ProcedureCall.Source source) {
         this.client = client;
         this.call = call;
+        this.key = key;
         this.source = source;
         this.writes = new WriteSteps(client, call.isRead() ? WriteSteps.Purpose.READ : WriteSteps.Purpose.CALL);
     }
@@ -85,17 +87,16 @@ final class CallExpansion {
     private Expansion commit(@Nullable Object result) {
         int resultStep = writes.stepOf(result);
         byte[] encoded = client.sendable(TransactionKey.encode(result, client.resultsOnReplicas));
-        if (writes.steps.isEmpty() && call.key().isEmpty()) {
+        if (writes.steps.isEmpty() && !key.isPresent()) {
             return Expansion.of(new TransactionOutcome.Done(List.of(), encoded));
         }
         List<InPart> steps = new ArrayList<>(writes.steps.size());
         for (TransactionStep step : writes.steps) {
             steps.add(new InPart(partOf(step.type()), step.command()));
         }
-        Transact.Header header =
-                call.transactionKey().committing(List.of(), resultStep, encoded).with(call.replyTo());
-        return new Expansion(
-                new Transact(header, steps, call.mark()), outcome -> replyTo(outcome, resultStep, encoded));
+        Transact request = key.committingEncoded(List.of(), writes, resultStep, encoded)
+                .create(steps, call.mark(), call.replyTo());
+        return new Expansion(request, outcome -> replyTo(outcome, resultStep, encoded));
     }
 
     /** The caller gets only the result, because it knows none of the steps. */

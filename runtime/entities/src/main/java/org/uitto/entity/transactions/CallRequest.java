@@ -5,6 +5,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.part.KeyOwner;
 import org.uitto.replicated.internal.part.ProcedureCall;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.part.TransactionOutcome;
@@ -46,21 +47,28 @@ record CallRequest(
         return null;
     }
 
-    TransactionKey transactionKey() {
-        return new TransactionKey(key, fingerprint);
-    }
-
     @Override
     public @Nullable Transact lookup() {
+        return lookup(KeyOwner.ANY);
+    }
+
+    @Nullable
+    Transact lookup(KeyOwner owner) {
         return key.isEmpty()
                 ? null
-                : new Transact(
-                        transactionKey().reading(Transact.Mode.CHECK, List.of()).with(replyTo), List.of(), mark);
+                : new TransactionKey(key, fingerprint, owner)
+                        .reading(Transact.Mode.CHECK, List.of())
+                        .create(List.of(), mark, replyTo);
     }
 
     @Override
     public Expansion expand(Source source) {
-        return new CallExpansion(TransactionClient.ID.apply(source.system()), this, source).run();
+        return expand(source, KeyOwner.ANY);
+    }
+
+    Expansion expand(Source source, KeyOwner owner) {
+        TransactionClient client = TransactionClient.ID.apply(source.system());
+        return new CallExpansion(client, this, new TransactionKey(key, fingerprint, owner), source).run();
     }
 
     @Override

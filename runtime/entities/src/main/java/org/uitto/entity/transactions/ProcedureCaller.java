@@ -30,7 +30,7 @@ import org.uitto.replicated.internal.part.TransactionOutcome;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 
 /** One call of {@link Transactions#call} or {@link Transactions#read}. Its steps follow each other on any thread. */
-final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
+final class ProcedureCaller<R> implements TransactionSender.RequestFactory {
     private static final Logger LOG = LoggerFactory.getLogger(ProcedureCaller.class);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
@@ -142,15 +142,15 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
     }
 
     @Override
-    public Transact.Header with(ActorRef<TransactionOutcome> replyTo) {
-        return key.reading(Transact.Mode.CHECK, List.of()).with(replyTo);
+    public TransactionKey key() {
+        return key;
     }
 
     @Override
-    public Object request(List<InPart> steps, long mark, ActorRef<TransactionOutcome> replyTo) {
+    public Object create(List<InPart> steps, long mark, ActorRef<TransactionOutcome> replyTo) {
         List<String> parts = new ArrayList<>(steps.size());
         steps.forEach(step -> parts.add(step.part()));
-        return new CallRequest(
+        CallRequest call = new CallRequest(
                 client.callNumbers.incrementAndGet(),
                 procedure.getClass().getName(),
                 bytes,
@@ -160,6 +160,7 @@ final class ProcedureCaller<R> implements TransactionSender.HeaderFactory {
                 key.fingerprint(),
                 mark == Transact.NO_MARK ? Transact.OUTDATED_MARK : mark,
                 replyTo);
+        return key.isPresent() ? new OwnedCall(call, key.owner()) : call;
     }
 
     /** Otherwise one call that waits for a missing type would delay all others. */

@@ -34,7 +34,7 @@ import org.uitto.text.internal.Durations;
 /** Runs the reads of one attempt, and keeps the steps that check them at its commit. Not thread-safe. */
 final class ReadSteps implements Reads {
     private static final byte[] NOT_COMPARED = {};
-    private static final TransactionSender.HeaderFactory READ =
+    private static final TransactionSender.RequestFactory READ =
             TransactionKey.NONE.reading(Transact.Mode.READ, List.of());
 
     /** The leader holds the replies of parallel reads in memory. */

@@ -37,12 +37,12 @@ record Submission<Reply>(
     void send() {
         WriteSteps writes = new WriteSteps(client, WriteSteps.Purpose.CLOSURE);
         Pending<Reply> reply;
-        TransactionSender.HeaderFactory header;
+        TransactionSender.RequestFactory request;
         try {
             reply = Objects.requireNonNull(
                     writes.collect(() -> function.apply(writes)),
                     "The function of submit returned null. Return the Pending of one of its writes");
-            header = key.committing(List.of(), writes, reply, client.results);
+            request = key.committing(List.of(), writes, reply, client.results);
         } catch (Throwable thrown) {
             Throwable failure = ApplicationExceptionPolicy.contain(thrown);
             if (key.isPresent()) {
@@ -55,7 +55,7 @@ record Submission<Reply>(
             return;
         }
         client.sender
-                .send(writes.steps, Transact.Mode.COMMIT, header, timeout)
+                .send(writes.steps, Transact.Mode.COMMIT, request, timeout)
                 .whenCompleteAsync(
                         (outcome, failure) -> {
                             if (failure != null) {

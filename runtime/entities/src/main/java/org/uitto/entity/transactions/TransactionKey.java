@@ -2,19 +2,29 @@ package org.uitto.entity.transactions;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
+import org.uitto.entity.ShardingEnvelope;
 import org.uitto.entity.internal.view.ViewKeys;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.idempotency.ResultCodec;
+import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.part.KeyOwner;
+import org.uitto.replicated.internal.part.ResultSources;
 import org.uitto.replicated.internal.part.Transact;
+import org.uitto.replicated.internal.part.TransactionOutcome;
 
 /**
  * The idempotency key of one call, as it is sent, and the encoding of the result that it stores: the number of its form, and then its value.
  *
  * @param key empty for none
  */
-record TransactionKey(String key, long fingerprint) {
-    static final TransactionKey NONE = new TransactionKey("", 0);
+record TransactionKey(String key, long fingerprint, KeyOwner owner) {
+    static final TransactionKey NONE = new TransactionKey("", 0, KeyOwner.ANY);
 
     private static final byte[] NO_RESULT = {};
     private static final byte NULL = 0;
@@ -22,25 +32,76 @@ record TransactionKey(String key, long fingerprint) {
     private static final byte REPLY = 2;
     private static final byte DONE = 3;
 
+    private static final ClassValue<long[]> HASHES_OF_NAMES = new ClassValue<>() {
+        @Override
+        protected long[] computeValue(Class<?> type) {
+            return Stream.of(type.getName(), KryoCodec.firstNameOf(type))
+                    .distinct()
+                    .mapToLong(KeyedCommand::hashOfFingerprint)
+                    .toArray();
+        }
+    };
+
+    /**
+     * Returns the key of a call. Its key and its fingerprint are those of Uitto 0.8, so that each release finds the other's.
+     *
+     * @param procedure the result of {@link #idsOf}; empty for another kind of transaction
+     */
+    static TransactionKey of(String owner, String key, String fingerprint, long[] procedure) {
+        long hash = KeyedCommand.hashOfFingerprint(owner.length() + ":" + owner + key) | 1; // 0 is any owner.
+        return new TransactionKey(key, KeyedCommand.hashOfFingerprint(fingerprint), new KeyOwner(hash, procedure));
+    }
+
+    /** Returns what identifies a class: its name, its first name and its explicit id. One of them survives a declared rename. */
+    static long[] idsOf(Class<?> procedure, KryoCodec kryo) {
+        int id = kryo.explicitIdOf(procedure);
+        LongStream names = Arrays.stream(HASHES_OF_NAMES.get(procedure));
+        return (id < 0 ? names : LongStream.concat(names, LongStream.of(id))).toArray();
+    }
+
     boolean isPresent() {
         return !key.isEmpty();
     }
 
-    /** Returns the header of a request that stores nothing. */
-    TransactionSender.HeaderFactory reading(Transact.Mode mode, List<byte[]> hashes) {
-        return replyTo -> new Transact.Header(mode, hashes, key, fingerprint, Transact.NO_STEP, NO_RESULT, replyTo);
+    /** Returns a request that stores nothing. */
+    Request reading(Transact.Mode mode, List<byte[]> hashes) {
+        return new Request(this, mode, hashes, Transact.NO_STEP, NO_RESULT, ResultSources.NONE);
     }
 
-    /** Returns the header of a commit. */
-    TransactionSender.HeaderFactory committing(
-            List<byte[]> hashes, WriteSteps writes, @Nullable Object result, ResultCodec codec) {
-        return committing(hashes, writes.stepOf(result), isPresent() ? encode(result, codec) : NO_RESULT);
+    /** Returns a commit. */
+    Request committing(List<byte[]> hashes, WriteSteps writes, @Nullable Object result, ResultCodec codec) {
+        return committingEncoded(
+                hashes, writes, writes.stepOf(result), isPresent() ? encode(result, codec) : NO_RESULT);
     }
 
     /** Likewise for a result that is {@linkplain #encode encoded}. */
-    TransactionSender.HeaderFactory committing(List<byte[]> hashes, int resultStep, byte[] bytes) {
-        return replyTo ->
-                new Transact.Header(Transact.Mode.COMMIT, hashes, key, fingerprint, resultStep, bytes, replyTo);
+    Request committingEncoded(List<byte[]> hashes, WriteSteps writes, int resultStep, byte[] result) {
+        long[] sources = isPresent() ? sourcesOf(writes, resultStep, result[0]) : ResultSources.NONE;
+        return new Request(this, Transact.Mode.COMMIT, hashes, resultStep, result, sources);
+    }
+
+    /** A reply belongs to its entity alone, and the other forms have no data. */
+    private static long[] sourcesOf(WriteSteps writes, int resultStep, byte form) {
+        if (form == REPLY) {
+            TransactionStep step = writes.steps.get(resultStep);
+            return new long[] {ResultSources.of(step.type().name(), ((ShardingEnvelope<?>) step.command()).entityId())};
+        }
+        return form == VALUE ? writes.used.toSources() : ResultSources.NONE;
+    }
+
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    record Request(
+            TransactionKey key, Transact.Mode mode, List<byte[]> hashes, int resultStep, byte[] result, long[] sources)
+            implements TransactionSender.RequestFactory {
+        @Override
+        public Transact create(List<InPart> steps, long mark, ActorRef<TransactionOutcome> replyTo) {
+            return new Transact(
+                    new Transact.Header(mode, hashes, key.key, key.fingerprint, resultStep, result, replyTo),
+                    steps,
+                    mark,
+                    key.owner,
+                    sources);
+        }
     }
 
     static byte[] encode(@Nullable Object result, ResultCodec codec) {

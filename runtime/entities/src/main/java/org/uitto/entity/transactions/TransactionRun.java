@@ -140,11 +140,11 @@ final class TransactionRun<R> {
         }
         List<TransactionStep> steps = new ArrayList<>(reads.steps);
         steps.addAll(writes.steps);
-        var header = key.committing(reads.hashes, writes, result, client.results);
+        var request = key.committing(reads.hashes, writes, result, client.results);
         return client.await(
                 steps.isEmpty()
-                        ? client.sender.sendKey(client.onlyLog, header, timeout)
-                        : client.sender.send(steps, Transact.Mode.COMMIT, header, timeout),
+                        ? client.sender.sendKey(client.onlyLog, request, timeout)
+                        : client.sender.send(steps, Transact.Mode.COMMIT, request, timeout),
                 timeout);
     }
 

@@ -53,14 +53,12 @@ final class TransactionSender {
     private static final Duration MOVE_DELAY = Duration.ofMillis(200);
     private static final Duration MAX_AGE_OF_LOGS = Duration.ofSeconds(10);
 
-    /** Creates the header of a request. */
-    interface HeaderFactory {
-        Transact.Header with(ActorRef<TransactionOutcome> replyTo);
+    /** Creates the message of a request. */
+    interface RequestFactory {
+        TransactionKey key();
 
         /** Returns the message. That of a procedure only names the parts of the steps. */
-        default Object request(List<InPart> steps, long mark, ActorRef<TransactionOutcome> replyTo) {
-            return new Transact(with(replyTo), steps, mark);
-        }
+        Object create(List<InPart> steps, long mark, ActorRef<TransactionOutcome> replyTo);
 
         /** Returns whether it keeps its place among the requests with a common type, even if one of them has to wait. */
         default boolean isOrdered() {
@@ -75,9 +73,9 @@ final class TransactionSender {
 
     /** @param number its place among the requests of this process */
     private record Request(
-            long number, List<TransactionStep> steps, Transact.Mode mode, HeaderFactory header, Duration timeout) {
+            long number, List<TransactionStep> steps, Transact.Mode mode, RequestFactory factory, Duration timeout) {
         Request withTimeout(Duration remaining) {
-            return new Request(number, steps, mode, header, remaining);
+            return new Request(number, steps, mode, factory, remaining);
         }
     }
 
@@ -115,10 +113,10 @@ final class TransactionSender {
 
     /** Sends a request with at least one step. */
     CompletionStage<TransactionOutcome> send(
-            List<TransactionStep> steps, Transact.Mode mode, HeaderFactory header, Duration timeout) {
-        Request request = new Request(requestCount.incrementAndGet(), steps, mode, header, timeout);
+            List<TransactionStep> steps, Transact.Mode mode, RequestFactory factory, Duration timeout) {
+        Request request = new Request(requestCount.incrementAndGet(), steps, mode, factory, timeout);
         CompletableFuture<TransactionOutcome> result = new CompletableFuture<>();
-        List<Route> known = hasWaiting && header.isOrdered() ? null : knownRoutes(steps);
+        List<Route> known = hasWaiting && factory.isOrdered() ? null : knownRoutes(steps);
         if (known == null || refusalOf(steps, known) != null) {
             enqueue(request, completedFuture(true), result);
         } else {
@@ -196,7 +194,7 @@ final class TransactionSender {
     private synchronized void sendReady() {
         Set<EntityTypeRouter> delayed = new HashSet<>();
         for (Waiting each : List.copyOf(waiting)) {
-            Set<EntityTypeRouter> ordered = each.request.header.isOrdered() ? each.routes.keySet() : Set.of();
+            Set<EntityTypeRouter> ordered = each.request.factory.isOrdered() ? each.routes.keySet() : Set.of();
             if (!each.ready.isDone() || !Collections.disjoint(delayed, ordered)) {
                 delayed.addAll(ordered);
             } else if (waiting.remove(each)) {
@@ -272,15 +270,14 @@ final class TransactionSender {
             List<InPart> steps,
             Request request,
             CompletableFuture<TransactionOutcome> result) {
-        Transact.Header header = request.header.with(node.system().ignoreRef());
-        if (!header.key().isEmpty() && !marks.containsKey(log)) {
+        TransactionKey key = request.factory.key();
+        if (key.isPresent() && !marks.containsKey(log)) {
             formerLogs.add(log);
         }
-        if (header.key().isEmpty() || formerLogs.isEmpty()) {
+        if (!key.isPresent() || formerLogs.isEmpty()) {
             ask(log, steps, request, result);
             return;
         }
-        TransactionKey key = new TransactionKey(header.key(), header.fingerprint());
         lookUpIn(formerLogs, key.reading(Transact.Mode.CHECK, List.of()), request.timeout)
                 .whenComplete((stored, failure) -> {
                     if (failure == null) {
@@ -318,16 +315,16 @@ final class TransactionSender {
 
     private void ask(String log, List<InPart> steps, Request request, CompletableFuture<TransactionOutcome> result) {
         long startNanos = node.nanoTime();
-        boolean hasKey = !request.header.with(node.system().ignoreRef()).key().isEmpty();
+        boolean hasKey = request.factory.key().isPresent();
         long mark = hasKey && request.mode == Transact.Mode.COMMIT
                 ? marks.getOrDefault(log, Transact.NO_MARK)
                 : Transact.NO_MARK;
         if (result.isDone()) {
             return; // Its caller was interrupted. The mark may be that of a later call, and would pass its fence.
         }
-        Consistency level = request.header.level();
+        Consistency level = request.factory.level();
         Function<ActorRef<TransactionOutcome>, Object> message =
-                replyTo -> request.header.request(steps, mark, replyTo);
+                replyTo -> request.factory.create(steps, mark, replyTo);
         (level == null
                         ? AskPattern.<Object, TransactionOutcome>ask(
                                 node.ref(log),
@@ -407,21 +404,21 @@ final class TransactionSender {
      * @param isFresh whether to ask the nodes for their logs even if they were asked recently
      */
     CompletionStage<Optional<TransactionOutcome.Repeated>> lookUp(
-            Optional<String> onlyLog, HeaderFactory header, boolean isFresh, Duration timeout) {
-        return logs(onlyLog, isFresh, timeout).thenCompose(groups -> lookUpIn(groups, header, timeout));
+            Optional<String> onlyLog, RequestFactory factory, boolean isFresh, Duration timeout) {
+        return logs(onlyLog, isFresh, timeout).thenCompose(groups -> lookUpIn(groups, factory, timeout));
     }
 
     /** Like {@link #lookUp}, but asks no log if there is only one, because that gets the key with the request. */
     CompletionStage<Optional<TransactionOutcome.Repeated>> lookUpAmongSeveral(
-            Optional<String> onlyLog, HeaderFactory header, Duration timeout) {
+            Optional<String> onlyLog, RequestFactory factory, Duration timeout) {
         return logs(onlyLog, false, timeout)
-                .thenCompose(groups -> lookUpIn(groups.size() > 1 ? groups : List.of(), header, timeout));
+                .thenCompose(groups -> lookUpIn(groups.size() > 1 ? groups : List.of(), factory, timeout));
     }
 
     private CompletionStage<Optional<TransactionOutcome.Repeated>> lookUpIn(
-            Collection<String> groups, HeaderFactory header, Duration timeout) {
+            Collection<String> groups, RequestFactory factory, Duration timeout) {
         return StageResults.all(groups.stream()
-                        .map(log -> lookUpIn(log, header, timeout))
+                        .map(log -> lookUpIn(log, factory, timeout))
                         .toList())
                 .thenApply(all -> all.stream()
                         .filter(TransactionOutcome.Repeated.class::isInstance)
@@ -430,7 +427,7 @@ final class TransactionSender {
     }
 
     /** Commits a transaction that has only a key, in the first log. */
-    CompletionStage<TransactionOutcome> sendKey(Optional<String> onlyLog, HeaderFactory header, Duration timeout) {
+    CompletionStage<TransactionOutcome> sendKey(Optional<String> onlyLog, RequestFactory factory, Duration timeout) {
         CompletableFuture<TransactionOutcome> result = new CompletableFuture<>();
         logs(onlyLog, false, timeout).whenComplete((groups, failure) -> {
             if (failure != null) {
@@ -441,16 +438,16 @@ final class TransactionSender {
                 ask(
                         groups.getFirst(),
                         List.of(),
-                        new Request(0, List.of(), Transact.Mode.COMMIT, header, timeout),
+                        new Request(0, List.of(), Transact.Mode.COMMIT, factory, timeout),
                         result);
             }
         });
         return result;
     }
 
-    private CompletionStage<TransactionOutcome> lookUpIn(String log, HeaderFactory header, Duration timeout) {
+    private CompletionStage<TransactionOutcome> lookUpIn(String log, RequestFactory factory, Duration timeout) {
         CompletableFuture<TransactionOutcome> result = new CompletableFuture<>();
-        ask(log, List.of(), new Request(0, List.of(), Transact.Mode.CHECK, header, timeout), result);
+        ask(log, List.of(), new Request(0, List.of(), Transact.Mode.CHECK, factory, timeout), result);
         return result;
     }
 

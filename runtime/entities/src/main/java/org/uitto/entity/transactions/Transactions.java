@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.SharedLogSettings;
@@ -17,7 +18,6 @@ import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.InvalidArgumentException;
 import org.uitto.replicated.internal.effect.KeyScope;
-import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.part.TransactionScope;
 
@@ -34,20 +34,20 @@ import org.uitto.replicated.internal.part.TransactionScope;
 public final class Transactions {
     private static final int MAX_KEY_LENGTH = 255;
 
+    private record Idempotency(String owner, String key, String fingerprint) {}
+
     private final TransactionClient client;
     private final Duration timeout;
-    private final String key;
-    private final String fingerprint;
+    private final @Nullable Idempotency idempotency;
 
-    private Transactions(TransactionClient client, Duration timeout, String key, String fingerprint) {
+    private Transactions(TransactionClient client, Duration timeout, @Nullable Idempotency idempotency) {
         this.client = client;
         this.timeout = timeout;
-        this.key = key;
-        this.fingerprint = fingerprint;
+        this.idempotency = idempotency;
     }
 
     private Transactions(TransactionClient client) {
-        this(client, client.defaultTimeout, "", "");
+        this(client, client.defaultTimeout, null);
     }
 
     /** Returns the transactions of {@code system}. The timeout is {@code uitto.proxy.give-up-after} plus 5 s, which is 15 s by default. */
@@ -76,7 +76,7 @@ public final class Transactions {
     public Transactions in(String log) {
         try {
             return new Transactions(
-                    new TransactionClient(client, SharedLogSettings.groupOf(log)), timeout, key, fingerprint);
+                    new TransactionClient(client, SharedLogSettings.groupOf(log)), timeout, idempotency);
         } catch (IllegalArgumentException e) {
             throw new InvalidArgumentException(String.valueOf(e.getMessage()));
         }
@@ -87,7 +87,7 @@ public final class Transactions {
         if (limit.toMillis() < 1) {
             throw new InvalidArgumentException("The timeout must be at least 1 ms, but is " + limit.toMillis() + " ms");
         }
-        return new Transactions(client, limit, key, fingerprint);
+        return new Transactions(client, limit, idempotency);
     }
 
     /**
@@ -95,26 +95,40 @@ public final class Transactions {
      * result, which must be serializable, and its function is not called. A refused transaction stores no key,
      * but keeps the calls with that key that have ended before it from taking effect.
      *
-     * @param idempotencyKey 1 to 255 characters, which no other transaction of the cluster has or, after {@link #in}, of that log. Prefix a client's key with its user or tenant
-     * @param requestFingerprint text that is equal only for repeats, such as the path and body of a request. Another causes {@link org.uitto.replicated.ReplicationException.IdempotencyKeyReused}
+     * @param owner who has chosen the key, such as the authenticated user or tenant, or the name of a job. Each owner has its own keys, once the log has protocol version 9
+     * @param key 1 to 255 characters, which no other transaction of this owner has in the cluster or, after {@link #in}, in that log
+     * @param fingerprint text that is equal only for repeats, such as the path and body of a request. Another one, or a procedure of another
+     *     class, causes {@link org.uitto.replicated.ReplicationException.IdempotencyKeyReused}
+     * @throws InvalidArgumentException if one of them is empty, or the key is too long
      */
-    public Transactions withIdempotencyKey(String idempotencyKey, String requestFingerprint) {
-        if (idempotencyKey.isEmpty() || idempotencyKey.length() > MAX_KEY_LENGTH) {
-            throw new InvalidArgumentException("An idempotency key must have 1 to " + MAX_KEY_LENGTH
-                    + " characters, not " + idempotencyKey.length());
-        } else if (requestFingerprint.isEmpty()) {
+    public Transactions withIdempotencyKey(String owner, String key, String fingerprint) {
+        if (owner.isEmpty()) {
+            throw new InvalidArgumentException(
+                    "The owner of an idempotency key must not be empty. Pass the user or the job that has chosen the key");
+        } else if (key.isEmpty() || key.length() > MAX_KEY_LENGTH) {
+            throw new InvalidArgumentException(
+                    "An idempotency key must have 1 to " + MAX_KEY_LENGTH + " characters, not " + key.length());
+        } else if (fingerprint.isEmpty()) {
             throw new InvalidArgumentException("The fingerprint of a transaction must not be empty");
         }
-        return new Transactions(client, timeout, idempotencyKey, requestFingerprint);
+        return new Transactions(client, timeout, new Idempotency(owner, key, fingerprint));
+    }
+
+    private TransactionKey keyFor(Procedure<?> procedure) {
+        return idempotency == null
+                ? TransactionKey.NONE
+                : keyFor("call", TransactionKey.idsOf(procedure.getClass(), client.kryo));
     }
 
     /** The results of the methods differ in form, so none repeats another. */
-    private TransactionKey keyFor(String method) {
-        return key.isEmpty()
+    private TransactionKey keyFor(String method, long... procedure) {
+        return idempotency == null
                 ? TransactionKey.NONE
-                : new TransactionKey(
-                        KeyScope.of(client.node.system()).qualify(key),
-                        KeyedCommand.hashOfFingerprint(method + " " + fingerprint));
+                : TransactionKey.of(
+                        idempotency.owner,
+                        KeyScope.of(client.node.system()).qualify(idempotency.key),
+                        method + " " + idempotency.fingerprint,
+                        procedure);
     }
 
     private static void requireNotNested() {
@@ -150,7 +164,7 @@ public final class Transactions {
      */
     @InternalApi
     public <R> R callAsFallback(Procedure<R> procedure) {
-        return new ProcedureCaller<>(client, keyFor("call"), timeout, procedure, null).runOnThisThread();
+        return new ProcedureCaller<>(client, keyFor(procedure), timeout, procedure, null).runOnThisThread();
     }
 
     /**
@@ -162,7 +176,7 @@ public final class Transactions {
      */
     public <R> CompletionStage<R> call(Procedure<R> procedure) {
         requireNotNested();
-        return new ProcedureCaller<>(client, keyFor("call"), timeout, procedure, null).start();
+        return new ProcedureCaller<>(client, keyFor(procedure), timeout, procedure, null).start();
     }
 
     /** Like {@link #read(Consistency, Procedure)}, linearizably. */
@@ -178,7 +192,7 @@ public final class Transactions {
      */
     public <R> CompletionStage<R> read(Consistency level, Procedure<R> procedure) {
         requireNotNested();
-        if (!key.isEmpty()) {
+        if (idempotency != null) {
             throw new InvalidArgumentException("A read stores nothing, so it cannot have an idempotency key. Use call");
         }
         return new ProcedureCaller<>(client, TransactionKey.NONE, timeout, procedure, Objects.requireNonNull(level))

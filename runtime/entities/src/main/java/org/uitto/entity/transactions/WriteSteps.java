@@ -35,6 +35,10 @@ final class WriteSteps implements Writes {
 
     final Purpose purpose;
     final List<TransactionStep> steps = new ArrayList<>(4);
+
+    /** Also has the entities that the attempt has read. */
+    final UsedEntities used = new UsedEntities();
+
     private final List<Pending<?>> replies = new ArrayList<>(4);
     private final TransactionClient client;
     private final Thread owner = Thread.currentThread();
@@ -81,6 +85,7 @@ final class WriteSteps implements Writes {
         }
         requireRoom(steps.size(), "writes");
         steps.add(client.step(type, new ShardingEnvelope<>(id, command)));
+        used.add(type, id);
         Pending<Reply> reply = new Pending<>(isTell);
         replies.add(reply);
         return reply;

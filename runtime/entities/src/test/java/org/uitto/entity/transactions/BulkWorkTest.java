@@ -103,7 +103,7 @@ class BulkWorkTest {
         return forEach(
                 pets.query(Pet.BY_OWNER).prefix(ownerId).source(TIMEOUT).map(ViewRow::entityId),
                 id -> transactions
-                        .withIdempotencyKey("add-title " + id, "add-title")
+                        .withIdempotencyKey("add-titles", id, "add-title")
                         .call(new AddTitle(id)));
     }
 

@@ -89,11 +89,14 @@ class LargeLogsPageTest {
 
     private String order(String tenant, String orderId, String product) {
         Cell cell = Cell.named(tenants.get(tenant).orElseThrow().cell());
-        return transactions.in(cell.name()).withIdempotencyKey(orderId, product).run(tx -> {
-            tx.create(cell.orders(), orderId, new Order(tenant));
-            tx.create(cell.lines(), orderId + "/1", new Line(product));
-            return orderId;
-        });
+        return transactions
+                .in(cell.name())
+                .withIdempotencyKey(tenant, orderId, product)
+                .run(tx -> {
+                    tx.create(cell.orders(), orderId, new Order(tenant));
+                    tx.create(cell.lines(), orderId + "/1", new Line(product));
+                    return orderId;
+                });
     }
 
     record Create(String cell, String id) implements Procedure<Boolean> {
@@ -118,11 +121,14 @@ class LargeLogsPageTest {
 
         for (int call = 0; call < 2; call++) { // The second creation of a record would be refused.
             assertEquals("1", order("acme", "1", "coffee"));
-            joined(eu.withIdempotencyKey("submit", "x").submit(tx -> tx.create(EU.orders(), "2", new Order("acme"))));
-            assertTrue(
-                    joined(transactions.withIdempotencyKey("call", "x").in("eu").call(new Create("eu", "3"))));
+            joined(eu.withIdempotencyKey("anna", "submit", "x")
+                    .submit(tx -> tx.create(EU.orders(), "2", new Order("acme"))));
+            assertTrue(joined(transactions
+                    .withIdempotencyKey("anna", "call", "x")
+                    .in("eu")
+                    .call(new Create("eu", "3"))));
             int result = call;
-            assertEquals(0, eu.withIdempotencyKey("no step", "x").<Integer>run(_ -> result));
+            assertEquals(0, eu.withIdempotencyKey("anna", "no step", "x").<Integer>run(_ -> result));
         }
 
         assertEquals(Set.of("1", "2", "3"), records(EU.orders()).all().keySet());
@@ -137,7 +143,7 @@ class LargeLogsPageTest {
                 () -> main.run(tx -> tx.get(EU.orders(), "x")),
                 () -> main.run(tx -> tx.all(EU.orders())),
                 () -> joined(main.submit(tx -> tx.create(EU.orders(), "x", new Order("acme")))),
-                () -> joined(main.withIdempotencyKey("key", "x").call(new Create("eu", "x"))),
+                () -> joined(main.withIdempotencyKey("anna", "key", "x").call(new Create("eu", "x"))),
                 () -> joined(main.read(new Exists("eu", "x"))));
 
         for (Executable call : calls) {
@@ -155,7 +161,10 @@ class LargeLogsPageTest {
         assertFails(IllegalArgumentException.class, () -> transactions.in("shared-eu"), "without the prefix");
         assertFails(
                 ReplicationException.NotLeader.class,
-                () -> transactions.in("asia").withIdempotencyKey("key", "x").run(_ -> 1),
+                () -> transactions
+                        .in("asia")
+                        .withIdempotencyKey("anna", "key", "x")
+                        .run(_ -> 1),
                 "no node runs the log shared-asia",
                 "shared-eu");
     }

@@ -59,13 +59,13 @@ class NewLogTest {
         Waiting.waitAtMost(TIMEOUT)
                 .until(() -> joined(Raft.get(first).operations().groups(cluster.contact("a"), TIMEOUT))
                         .contains(new GroupId("shared-asia")));
-        Transactions keyed = Transactions.of(first).withIdempotencyKey("key", "tea");
+        Transactions keyed = Transactions.of(first).withIdempotencyKey("anna", "key", "tea");
 
         assertEquals(List.of("1", "1"), List.of(order(keyed, OLD, "1"), order(keyed, OLD, "2")));
 
         init(second, NEW);
-        assertEquals("3", order(Transactions.of(first).in("asia").withIdempotencyKey("new", "tea"), NEW, "3"));
-        assertEquals("3", order(Transactions.of(second).withIdempotencyKey("new", "tea"), OLD, "4"));
+        assertEquals("3", order(Transactions.of(first).in("asia").withIdempotencyKey("anna", "new", "tea"), NEW, "3"));
+        assertEquals("3", order(Transactions.of(second).withIdempotencyKey("anna", "new", "tea"), OLD, "4"));
     }
 
     @Test
@@ -94,7 +94,7 @@ class NewLogTest {
         var placed = Transactions.of(first)
                 .withTimeout(TIMEOUT)
                 .in("asia")
-                .withIdempotencyKey("key", "tea")
+                .withIdempotencyKey("anna", "key", "tea")
                 .submit(tx -> tx.create(NEW, "1", new Order("tea")));
 
         List.of(first, second).forEach(node -> init(node, NEW));

@@ -301,14 +301,16 @@ public class ProceduresTest {
 
     @Test
     void keyStoresTheFirstResult() {
-        Transactions once = transactions.withIdempotencyKey("put-keyed", "keyed");
+        Transactions once = transactions.withIdempotencyKey("anna", "put-keyed", "keyed");
 
         assertEquals(Optional.empty(), joined(once.call(new PutOwner("keyed", new Owner("first")))));
         assertEquals(Optional.empty(), joined(once.call(new PutOwner("keyed", new Owner("second")))));
         assertEquals(Optional.of(new Owner("first")), cluster.records(Owner.KEY).get("keyed"));
         assertInstanceOf(
                 ReplicationException.IdempotencyKeyReused.class,
-                failureOf(transactions.withIdempotencyKey("put-keyed", "other").call(new DeleteOwner("keyed"))));
+                failureOf(transactions
+                        .withIdempotencyKey("anna", "put-keyed", "other")
+                        .call(new DeleteOwner("keyed"))));
         assertThrows(InvalidArgumentException.class, () -> once.read(new Orphans()));
     }
 

@@ -63,7 +63,7 @@ class TransactionEventsTest {
 
     @Test
     void everyStepIsReadableAndAnErasureKeepsTheOthersInPlace() {
-        joined(cluster.transactions.withIdempotencyKey("key", "all").submit(tx -> {
+        joined(cluster.transactions.withIdempotencyKey("anna", "key", "all").submit(tx -> {
             tx.create(Owner.KEY, "anna", new Owner("anna@")); // Its unique key is a row.
             tx.tell(cluster.account("anna"), new Credit(1));
             tx.tell(cluster.account("bert"), new Credit(2));

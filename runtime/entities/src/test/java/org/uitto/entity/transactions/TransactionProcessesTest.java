@@ -204,7 +204,7 @@ class TransactionProcessesTest {
 
     private boolean openAccounts() {
         joined(transactions
-                .withIdempotencyKey("open", "open")
+                .withIdempotencyKey("anna", "open", "open")
                 .submit(tx -> tx.tell(accounts.getFirst(), new Account.Credit(TOTAL))));
         return true;
     }

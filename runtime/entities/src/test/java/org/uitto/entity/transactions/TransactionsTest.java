@@ -355,9 +355,10 @@ class TransactionsTest {
         max.tell(new Credit(10));
         assertInstanceOf(
                 Refused.class,
-                failureOf(transfer(transactions.withIdempotencyKey("k1", "pay"), max, cluster.account("ned"), 11)));
-        joined(transfer(transactions.withIdempotencyKey("k1", "pay"), max, cluster.account("ned"), 3));
-        transactions.withIdempotencyKey("k2", "add").run(tx -> {
+                failureOf(transfer(
+                        transactions.withIdempotencyKey("anna", "k1", "pay"), max, cluster.account("ned"), 11)));
+        joined(transfer(transactions.withIdempotencyKey("anna", "k1", "pay"), max, cluster.account("ned"), 3));
+        transactions.withIdempotencyKey("anna", "k2", "add").run(tx -> {
             tx.tell(max, new Credit(1));
             return new Owner("result");
         });
@@ -365,16 +366,17 @@ class TransactionsTest {
         Transactions other = Transactions.of(cluster.nodes.startClient("other")).withTimeout(TIMEOUT);
         AtomicInteger calls = new AtomicInteger();
         StatusReply<Long> repeated =
-                joined(other.withIdempotencyKey("k1", "pay").<StatusReply<Long>>submit(_ -> {
+                joined(other.withIdempotencyKey("anna", "k1", "pay").<StatusReply<Long>>submit(_ -> {
                     throw new AssertionError(calls.incrementAndGet());
                 }));
 
         assertEquals(7, repeated.getValue());
         assertEquals(
-                new Owner("result"), other.withIdempotencyKey("k2", "add").<Object>run(_ -> calls.incrementAndGet()));
+                new Owner("result"),
+                other.withIdempotencyKey("anna", "k2", "add").<Object>run(_ -> calls.incrementAndGet()));
         assertThrows(
                 ReplicationException.IdempotencyKeyReused.class,
-                () -> other.withIdempotencyKey("k2", "other").run(_ -> calls.incrementAndGet()));
+                () -> other.withIdempotencyKey("anna", "k2", "other").run(_ -> calls.incrementAndGet()));
         assertEquals(0, calls.get());
         assertEquals(8, balanceOf(max));
         assertEquals(
@@ -443,7 +445,7 @@ class TransactionsTest {
     void aCallWhoseKeyIsUsedMeanwhileGetsThatOutcome() {
         var ola = cluster.account("ola");
         for (boolean fails : List.of(false, true)) {
-            Transactions keyed = transactions.withIdempotencyKey("race " + fails, "add");
+            Transactions keyed = transactions.withIdempotencyKey("anna", "race " + fails, "add");
 
             String result = keyed.run(tx -> {
                 joined(CompletableFuture.runAsync(() -> keyed.run(first -> {

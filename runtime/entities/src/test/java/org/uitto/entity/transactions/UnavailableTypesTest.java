@@ -35,7 +35,7 @@ class UnavailableTypesTest {
                             "uitto upgrade"));
             assertFails(
                     ReplicationException.Rejected.class,
-                    () -> transactions.withIdempotencyKey("key", "none").run(_ -> 1),
+                    () -> transactions.withIdempotencyKey("anna", "key", "none").run(_ -> 1),
                     "uitto upgrade");
             assertFails(
                     ReplicationException.NotLeader.class,

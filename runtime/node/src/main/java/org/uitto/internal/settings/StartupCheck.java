@@ -50,7 +50,6 @@ public final class StartupCheck {
         checkDispatchers(system);
         MessageSettings.of(config);
         UittoSettings.duration(config, GroupKeys.EXPIRY_SETTING);
-        UittoSettings.checkSize(config, GroupKeys.COMMAND_SIZE_SETTING, GroupKeys.MAX_COMMAND_BYTES);
         UittoSettings.duration(config, "uitto.metrics.interval");
         Config defaults = SettingsReview.defaults(system.dynamicAccess().classLoader());
         List<Finding> findings = new ArrayList<>(SettingsReview.of(config, defaults));

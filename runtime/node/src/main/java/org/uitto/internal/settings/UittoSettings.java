@@ -417,14 +417,6 @@ public record UittoSettings(
         return duration;
     }
 
-    /** Checks that the size at {@code path} is from 0 to {@code maxBytes}, a whole number of MiB. */
-    static void checkSize(Config config, String path, int maxBytes) {
-        long size = anySize(config, path);
-        if (size < 0 || size > maxBytes) {
-            throw SettingException.at(config, path, "must be from 0 to " + (maxBytes >> 20) + " MiB.");
-        }
-    }
-
     private static long anySize(Config config, String path) {
         return parsed(
                 config,

@@ -834,7 +834,7 @@ abstract class MoveScenarios {
         create(LINE, List.of("a"));
         ActorSystem<Void> system = start("a", "");
         join(add(system, "anna", "first"));
-        Transactions once = Transactions.of(system).withIdempotencyKey("k", "add");
+        Transactions once = Transactions.of(system).withIdempotencyKey("anna", "k", "add");
 
         int size = join(once.withTimeout(TIMEOUT).submit(tx -> {
             join(CompletableFuture.runAsync(

@@ -116,7 +116,9 @@ class RocksProceduresTest {
             assertEquals(CHAIN_LENGTH, transactions.call(new SumVisits("d")));
             assertEquals(CHAIN_LENGTH, transactions.read(new Walk("a0", false)));
             RUN_COUNT.set(0);
-            assertEquals(CHAIN_LENGTH, transactions.withIdempotencyKey("b", "b").call(new Walk("b0", true)));
+            assertEquals(
+                    CHAIN_LENGTH,
+                    transactions.withIdempotencyKey("anna", "b", "b").call(new Walk("b0", true)));
 
             assertTrue(RUN_COUNT.get() < 20, RUN_COUNT + " runs");
             assertEquals(2 * CHAIN_LENGTH, transactions.call(new SumVisits("b")));

@@ -21,7 +21,9 @@ final class Transactions private (val asJava: javadsl.Transactions) {
 
   def withTimeout(limit: FiniteDuration): Transactions = new Transactions(asJava.withTimeout(limit.toJava))
 
-  def withIdempotencyKey(key: String, fingerprint: String): Transactions = new Transactions(asJava.withIdempotencyKey(key, fingerprint))
+  /** Makes one transaction repeatable. Each owner, such as a user or a job, has its own keys. */
+  def withIdempotencyKey(owner: String, key: String, fingerprint: String): Transactions =
+    new Transactions(asJava.withIdempotencyKey(owner, key, fingerprint))
 
   /** Runs a procedure on the leader, and commits its writes. */
   def call[R](procedure: Procedure[R]): Future[R] = asJava.call[R](procedure).asScala

@@ -121,7 +121,8 @@ public final class EntityRun {
     }
 
     private <R> R withKey(Function<Transactions, R> transaction) {
-        Transactions keyed = transactions().withIdempotencyKey("simulated-" + ++commandCount, "transaction");
+        Transactions keyed =
+                transactions().withIdempotencyKey("simulation", "simulated-" + ++commandCount, "transaction");
         long endNanos = world.nowNanos() + LIMIT.toNanos();
         while (true) {
             try {

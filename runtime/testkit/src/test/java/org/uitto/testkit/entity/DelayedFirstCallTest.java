@@ -61,7 +61,7 @@ class DelayedFirstCallTest {
                 ReplicationException.DuplicateKey.class,
                 (_, caller) -> caller.transactions
                         .withTimeout(TIMEOUT)
-                        .withIdempotencyKey("key", "register")
+                        .withIdempotencyKey("anna", "key", "register")
                         .submit(tx -> {
                             caller.beforeWrite.run();
                             tx.create(Owner.KEY, "other", new Owner("other@"));
@@ -115,7 +115,7 @@ class DelayedFirstCallTest {
             caller.beforeWrite.run();
             return caller.transactions
                     .withTimeout(TIMEOUT)
-                    .withIdempotencyKey("key", "register")
+                    .withIdempotencyKey("anna", "key", "register")
                     .call(new Register());
         });
     }
@@ -154,7 +154,9 @@ class DelayedFirstCallTest {
     }
 
     private static CompletionStage<?> createWithKey(Transactions transactions, String id) {
-        return transactions.withIdempotencyKey(id, id).submit(tx -> tx.create(Owner.KEY, id, new Owner(id + "@")));
+        return transactions
+                .withIdempotencyKey("anna", id, id)
+                .submit(tx -> tx.create(Owner.KEY, id, new Owner(id + "@")));
     }
 
     /** Returns what to do to the network right before the first write. */

@@ -131,7 +131,7 @@ class IdempotencyKeysTest {
         });
     }
 
-    private static long snapshotBytes(EntityRun run, String group, NodeId node) {
+    static long snapshotBytes(EntityRun run, String group, NodeId node) {
         Operations operations = run.cluster().client().operations();
         run.runFor(Duration.ofMillis(300));
         run.await(operations.takeSnapshot(group, SimulatedCluster.addressOf(node), TIMEOUT));
@@ -163,7 +163,7 @@ class IdempotencyKeysTest {
 
     @Test
     @Tag("thorough")
-    void anErasureRemovesMoreKeysThanAnEntryCanName() {
+    void anErasureEmptiesMoreKeysThanAnEntryCanName() {
         Wallet.kit("uitto { pieces.max-bytes = 64 KiB, replica.max-event-bytes = 64 KiB }")
                 .replay("1", run -> {
                     String id = "w".repeat(200);
@@ -173,13 +173,17 @@ class IdempotencyKeysTest {
 
                     run.await(run.cluster().typeOnRunningNode(KEY).erasure().erase(KEY, id, TIMEOUT));
 
-                    assertEquals(7, run.await(add(keysOf(run, id).apply("0" + "k".repeat(250)), 7)));
+                    for (int i = 0; i < 200; i++) {
+                        assertInstanceOf(
+                                ReplicationException.IdempotencyKeyReused.class,
+                                failureOf(run, add(keysOf(run, id).apply(i + "k".repeat(250)), 1)));
+                    }
                 });
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"heap", "disk"})
-    void keysOutliveADeletionButNotAnErasure(String store) {
+    void keysOutliveADeletionAndAnErasure(String store) {
         Wallet.kit("uitto.entities.store = " + store).replay("1", run -> {
             String neighbor = IntStream.range(0, 100_000)
                     .mapToObj(i -> "n" + i)
@@ -194,8 +198,12 @@ class IdempotencyKeysTest {
 
             run.await(run.cluster().typeOnRunningNode(KEY).erasure().erase(KEY, "a", TIMEOUT));
 
-            addMany(run, 2);
-            assertEquals(500, run.ask(KEY, "a", Get::new));
+            for (int i = 0; i < 250; i++) {
+                assertInstanceOf(
+                        ReplicationException.IdempotencyKeyReused.class,
+                        failureOf(run, add(keysOf(run, "a").apply("" + i), 1)));
+            }
+            assertEquals(2, run.await(add(keysOf(run, "a").apply("new"), 2)));
             assertEquals(1, run.await(add(keysOf(run, neighbor).apply("0"), 1)));
         });
     }

@@ -119,10 +119,11 @@ class TransactionsGuideTest {
             Transactions transactions = run.transactions();
             var anna = run.entityRefFor(Account.KEY, "anna");
             var bert = run.entityRefFor(Account.KEY, "bert");
+            String userId = "anna";
             String requestId = "1";
             anna.tell(new Credit(100));
 
-            Transactions once = transactions.withIdempotencyKey(requestId, "transfer anna bert 30");
+            Transactions once = transactions.withIdempotencyKey(userId, requestId, "transfer anna bert 30");
             assertEquals(70, run.await(transfer(once, anna, bert, 30)).getValue());
             assertEquals(70, run.await(transfer(once, anna, bert, 30)).getValue());
 

@@ -96,7 +96,7 @@ class TransactionsInKitTest {
                         int from = (int) run.random().between(0, 3);
                         int to = (from + (int) run.random().between(1, 3)) % 4;
                         int amount = (int) run.random().between(1, 60);
-                        Transactions keyed = run.transactions().withIdempotencyKey("transfer-" + i, "transfer");
+                        Transactions keyed = run.transactions().withIdempotencyKey("anna", "transfer-" + i, "transfer");
                         transfers.add(run.retry(() -> transfer(keyed, accountOf(run, from), accountOf(run, to), amount))
                                 .handle((_, failure) -> {
                                     expected[from] -= failure == null ? amount : 0;

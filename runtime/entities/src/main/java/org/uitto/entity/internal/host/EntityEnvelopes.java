@@ -11,6 +11,7 @@ import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.ShardingEnvelope;
 import org.uitto.entity.internal.actor.EntityActor;
+import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.entity.internal.storage.EntitiesSerializer;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.NumberedEventSerializer;
@@ -71,6 +72,15 @@ public record EntityEnvelopes(EntityTypeKey<?> key, String firstGroup, int confi
     @Override
     public Object messageOf(Object command) {
         return messageIn(command);
+    }
+
+    @Override
+    public @Nullable String erasedBy(Object command) {
+        return switch (command) {
+            case EntityCommand.Erase<?> erase -> erase.entityId();
+            case SplitCommand.EraseMoved<?> erase -> erase.entityId();
+            default -> null;
+        };
     }
 
     /** Only selects a text. The events of a command decide whether it drops anything. */

@@ -9,13 +9,13 @@ import org.uitto.replicated.KeepEvents;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.part.Transact;
 
-/** The entities whose idempotency keys are those of a log's transactions. They persist nothing, and reply with what the key is to store. */
+/** The entity type whose part has the idempotency keys of a log's transactions. It has only their rows, and no entities. */
 @KeepEvents(false)
-public final class KeyBehavior extends ReplicatedBehavior<Transact.Echo, String, String> {
+public final class KeyBehavior extends ReplicatedBehavior<String, String, String> {
     private KeyBehavior() {}
 
-    public static Entity<Transact.Echo, ?> entity() {
-        return Entity.of(EntityTypeKey.create(Transact.Echo.class, Transact.KEYS_TYPE), _ -> new KeyBehavior());
+    public static Entity<String, ?> entity() {
+        return Entity.of(EntityTypeKey.create(String.class, Transact.KEYS_TYPE), _ -> new KeyBehavior());
     }
 
     @Override
@@ -24,8 +24,8 @@ public final class KeyBehavior extends ReplicatedBehavior<Transact.Echo, String,
     }
 
     @Override
-    protected CommandHandler<Transact.Echo, String, String> commandHandler() {
-        return (_, echo) -> Effect().reply(echo.replyTo(), echo.reply());
+    protected CommandHandler<String, String, String> commandHandler() {
+        return (_, _) -> Effect().unhandled();
     }
 
     @Override

@@ -18,6 +18,9 @@ public final class StoredRows {
     /** Never stored: such a change has as its bytes the prefix of the store keys whose old values must be purged. */
     private static final RowKind PURGE = new RowKind(15);
 
+    /** No row has this key. Its removal makes the next purge cover the whole store, whose slices must include the first. */
+    public static final RowKey PURGE_ALL = PURGE.first(0);
+
     /** The store. */
     public interface Source {
         /** Returns a stored value, or null. Blocks unless the row is loaded. */

@@ -64,7 +64,7 @@ public final class LocalCopies {
                 copied.set(i, (InPart) copy);
             }
         }
-        return copied == null ? request : new Transact(request.header(), copied, request.mark());
+        return copied == null ? request : request.withSteps(copied);
     }
 
     /** Returns what the leader passes to a proxy in its process, for a reply that it has serialized to {@code bytes}. */

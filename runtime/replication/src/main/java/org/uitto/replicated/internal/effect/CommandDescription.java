@@ -1,8 +1,6 @@
 package org.uitto.replicated.internal.effect;
 
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.uitto.kryo.KryoCodec;
 
 /**
@@ -11,11 +9,12 @@ import org.uitto.kryo.KryoCodec;
  *
  * @param classId the explicit Kryo id of the command's class; -1 if it has none
  * @param isSupplied whether the caller has supplied the command's fingerprint
+ * @param removed only a leader of Uitto 0.8 uses it and {@code unordered}, to compare the command with one that it has stored
  */
 public record CommandDescription(
         long content, long classes, int classId, boolean isSupplied, List<Integer> removed, List<Integer> unordered) {
     public static CommandDescription of(KryoCodec codec, Object command, boolean isSupplied) {
-        CommandDigest digest = new CommandDigest(codec, command, Set.of(), Set.of(), false);
+        CommandDigest digest = new CommandDigest(codec, command);
         return new CommandDescription(
                 digest.content(),
                 digest.classes(),
@@ -23,16 +22,5 @@ public record CommandDescription(
                 isSupplied,
                 digest.removedPlaces(),
                 digest.unorderedPlaces());
-    }
-
-    /** Returns this description with one more removed place. */
-    public CommandDescription withRemoved(int place) {
-        return new CommandDescription(
-                content,
-                classes,
-                classId,
-                isSupplied,
-                Stream.concat(removed.stream(), Stream.of(place)).toList(),
-                unordered);
     }
 }

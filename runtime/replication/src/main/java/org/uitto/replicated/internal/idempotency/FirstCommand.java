@@ -2,86 +2,70 @@ package org.uitto.replicated.internal.idempotency;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoCodec;
-import org.uitto.kryo.KryoSerializationException;
-import org.uitto.kryo.StoredValue;
 import org.uitto.kryo.internal.StructuralChecksum;
 import org.uitto.replicated.internal.effect.CommandDescription;
 import org.uitto.replicated.internal.effect.CommandDigest;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 
 /**
- * The data that a key keeps of its first command, to tell a repeat from a different command; see {@code docs/internals/mechanisms/idempotency.md}.
+ * The hashes that a key keeps of its first command, to tell a repeat from a different command; see {@code docs/internals/mechanisms/idempotency.md}.
  *
- * @param description null if only the fingerprint is known, as in protocol version 4
- * @param bytes the command as a {@link StoredValue}; empty if it is not kept
- * @param hasCallersClasses whether the leader that serialized it had the classes of its caller, and so has skipped nothing
+ * @param digest null if only the fingerprint is known, as in protocol version 4
  */
-@SuppressWarnings("ArrayRecordComponent") // Never compared.
-record FirstCommand(
-        long fingerprint, @Nullable CommandDescription description, byte[] bytes, boolean hasCallersClasses) {
-    private static final byte[] NOT_KEPT = {};
+record FirstCommand(long fingerprint, @Nullable Digest digest) {
+    /** Remains after an erasure. Every release takes it for the checksum of a different command. */
+    static final FirstCommand ERASED = new FirstCommand(0, null);
 
-    /** Among the removed places, it marks a command that {@linkplain CommandDigest#isAmbiguous is ambiguous}. Uitto 0.5 finds no such place. */
+    /** Among the removed places of a stored description, it marks a command that is ambiguous. */
     private static final int AMBIGUOUS = 0;
+
+    /** The stored part of a {@link CommandDescription}, and whether its command {@linkplain CommandDigest#isAmbiguous is ambiguous}. */
+    record Digest(long content, long classes, int classId, boolean isSupplied, boolean isAmbiguous) {}
 
     /** The result of a comparison. */
     enum Match {
         SAME,
         DIFFERENT,
-        /** The checksums of protocol version 4 differ, as they also do after a class change. */
-        DIFFERENT_CHECKSUM,
-        /** The information is insufficient. */
-        UNKNOWN
+        /** It is a different command, or a repeat whose classes have changed. */
+        UNRECOGNIZED,
+        /** Only one of the commands has a supplied fingerprint, and they may differ in what that does not count. */
+        INCOMPARABLE
     }
 
-    /** Returns what protocol version 4 keeps. */
-    static FirstCommand ofFingerprint(long fingerprint) {
-        return new FirstCommand(fingerprint, null, NOT_KEPT, false);
-    }
-
-    /**
-     * Returns what protocol version 5 keeps.
-     *
-     * @param message the message of {@code command}, whose actor references may be replaced
-     */
-    static FirstCommand of(KryoCodec codec, KeyedCommand command, Object message, int maxBytes) {
+    static FirstCommand of(KryoCodec codec, KeyedCommand command) {
         CommandDescription description = descriptionOf(codec, command);
-        byte[] bytes = NOT_KEPT;
-        if (maxBytes > 0 && (description == null || !description.isSupplied())) {
-            try {
-                bytes = StoredValue.of(codec.rest(message)).toBytes();
-            } catch (KryoSerializationException _) {
-                bytes = NOT_KEPT; // A local caller's command need not be serializable.
-            }
-        }
-        boolean isKept = bytes.length > 0 && bytes.length <= maxBytes;
-        if (description == null || description.isSupplied()) {
-            return new FirstCommand(command.fingerprint(), description, isKept ? bytes : NOT_KEPT, false);
-        }
-        CommandDigest digest = digestOf(codec, command);
         return new FirstCommand(
                 command.fingerprint(),
-                digest.isAmbiguous() ? description.withRemoved(AMBIGUOUS) : description,
-                isKept ? bytes : NOT_KEPT,
-                isKept && digest.classes() == description.classes());
+                description == null
+                        ? null
+                        : new Digest(
+                                description.content(),
+                                description.classes(),
+                                description.classId(),
+                                description.isSupplied(),
+                                !description.isSupplied()
+                                        && new CommandDigest(codec, command.message()).isAmbiguous()));
     }
 
-    private static CommandDigest digestOf(KryoCodec codec, KeyedCommand command) {
-        return new CommandDigest(codec, command.message(), Set.of(), Set.of(), false);
+    /** Returns that of a transaction before protocol version 9, in the form of a supplied fingerprint. */
+    static FirstCommand ofTransaction(long fingerprint) {
+        return new FirstCommand(fingerprint, new Digest(0, 0, -1, true, false));
     }
 
-    FirstCommand withoutBytes() {
-        return new FirstCommand(fingerprint, description, NOT_KEPT, false);
-    }
-
-    private static boolean hasClasses(KryoCodec codec, KeyedCommand command, CommandDescription description) {
-        return CommandDescription.of(codec, command.message(), false).classes() == description.classes();
+    /** Returns a copy in which the hashes of values have a salt. */
+    FirstCommand with(Salt salt) {
+        return new FirstCommand(
+                salt.apply(fingerprint),
+                digest == null
+                        ? null
+                        : new Digest(
+                                salt.apply(digest.content),
+                                digest.classes,
+                                digest.classId,
+                                digest.isSupplied,
+                                digest.isAmbiguous));
     }
 
     /** A plain command can be described here if it has arrived unchanged, which only Kryo guarantees for the order of collections. */
@@ -89,130 +73,84 @@ record FirstCommand(
         if (command instanceof KeyedCommand.Described described) {
             return described.description();
         }
-        return codec.bindings().delegateFor(command.message()) == null && hasChecksum(command, command.fingerprint())
+        return codec.bindings().delegateFor(command.message()) == null
+                        && StructuralChecksum.ofCommand(command.message()) == command.fingerprint()
                 ? CommandDescription.of(codec, command.message(), false)
                 : null;
     }
 
-    private static boolean hasChecksum(KeyedCommand command, long checksum) {
-        return StructuralChecksum.ofCommand(command.message()) == checksum;
-    }
-
-    Match compare(KryoCodec codec, KeyedCommand repeat) {
-        CommandDescription first = description;
+    /** @param salt the one that this has */
+    Match compare(KryoCodec codec, KeyedCommand repeat, Salt salt) {
+        Digest first = digest;
         CommandDescription second = descriptionOf(codec, repeat);
-        boolean hasSameFingerprint = fingerprint == repeat.fingerprint();
+        boolean hasSameFingerprint = fingerprint == salt.apply(repeat.fingerprint());
         if (first == null || second == null) {
-            if (hasSameFingerprint || (first == null && hasChecksum(repeat, fingerprint))) {
-                return Match.SAME;
-            }
-            return bytes.length == 0 ? Match.DIFFERENT_CHECKSUM : compareValues(codec, repeat, second, false);
-        } else if (first.isSupplied() && second.isSupplied()) {
-            return hasSameFingerprint ? Match.SAME : Match.DIFFERENT;
-        } else if (first.content() == second.content()) {
-            return first.isSupplied() || second.isSupplied()
+            return hasSameFingerprint
+                            || (first == null
+                                    && fingerprint == salt.apply(StructuralChecksum.ofCommand(repeat.message())))
                     ? Match.SAME
-                    : compareEqualContent(codec, repeat, first, second);
-        } else if (first.isSupplied() || second.isSupplied()) { // Such commands may differ in what does not count.
-            return compareValues(codec, repeat, second, false) == Match.SAME ? Match.SAME : Match.UNKNOWN;
-        } else if (first.classId() != second.classId() && first.classId() >= 0 && second.classId() >= 0) {
-            return Match.DIFFERENT;
+                    : Match.UNRECOGNIZED;
+        } else if (first.isSupplied && second.isSupplied()) {
+            return hasSameFingerprint ? Match.SAME : Match.DIFFERENT;
         }
-        boolean haveSameClasses = first.classes() == second.classes();
-        if (haveSameClasses
-                && first.unordered().equals(second.unordered())
-                && !(hasCallersClasses && second.unordered().isEmpty() && hasClasses(codec, repeat, second))) {
-            return Match.DIFFERENT; // The difference may be in a field that a leader skips, or in a list next to a set.
-        }
-        Match match = compareValues(codec, repeat, second, false);
-        return match == Match.UNKNOWN && haveSameClasses ? Match.DIFFERENT : match;
-    }
-
-    /** The content tells neither null from an empty {@code Optional}, as the fingerprint does, nor the two uses of a reused name. */
-    private Match compareEqualContent(
-            KryoCodec codec, KeyedCommand repeat, CommandDescription first, CommandDescription second) {
-        boolean hasSameFingerprint = fingerprint == repeat.fingerprint();
-        if (first.classes() == second.classes()) {
-            if (hasSameFingerprint || !digestOf(codec, repeat).hasAbsentOptional()) {
-                return Match.SAME;
-            }
-            return hasCallersClasses ? compareValues(codec, repeat, second, true) : Match.UNKNOWN;
-        }
-        boolean isAmbiguous =
-                first.removed().contains(AMBIGUOUS) || digestOf(codec, repeat).isAmbiguous();
-        if (hasSameFingerprint && !isAmbiguous) {
+        boolean hasSameContent = first.content == salt.apply(second.content());
+        boolean hasSameClasses = first.classes == second.classes();
+        if (first.isSupplied || second.isSupplied()) {
+            return hasSameContent ? Match.SAME : Match.INCOMPARABLE;
+        } else if (!hasSameContent) {
+            boolean hasOtherId = first.classId != second.classId() && first.classId >= 0 && second.classId() >= 0;
+            return hasSameClasses || hasOtherId ? Match.DIFFERENT : Match.UNRECOGNIZED;
+        } else if (hasSameClasses && hasSameFingerprint) {
             return Match.SAME;
         }
-        return switch (compareValues(codec, repeat, second, true)) {
-            case SAME -> Match.SAME;
-            case DIFFERENT ->
-                hasCallersClasses ? Match.DIFFERENT : Match.UNKNOWN; // The first leader may have skipped a field.
-            default -> isAmbiguous ? Match.UNKNOWN : Match.SAME;
-        };
+        // The content tells neither null from an empty Optional, as the fingerprint does, nor the two uses of a reused
+        // name.
+        CommandDigest own = new CommandDigest(codec, repeat.message());
+        boolean mayDiffer = hasSameClasses ? own.hasAbsentOptional() : first.isAmbiguous || own.isAmbiguous();
+        return mayDiffer ? Match.UNRECOGNIZED : Match.SAME;
     }
 
-    /** Compares both commands as this node's classes read them, without what either caller has removed or left unordered. */
-    private Match compareValues(
-            KryoCodec codec, KeyedCommand repeat, @Nullable CommandDescription second, boolean countsEmpty) {
-        if (bytes.length == 0) {
-            return Match.UNKNOWN;
-        }
-        Set<Integer> removed = new HashSet<>();
-        Set<Integer> unordered = new HashSet<>();
-        for (CommandDescription each : new CommandDescription[] {description, second}) {
-            if (each != null) {
-                removed.addAll(each.removed());
-                unordered.addAll(each.unordered());
-            }
-        }
-        try {
-            Object stored = StoredValue.ofBytes(bytes, codec).value(codec);
-            Object received = codec.wake(codec.rest(repeat.message()));
-            return new CommandDigest(codec, stored, removed, unordered, countsEmpty).content()
-                            == new CommandDigest(codec, received, removed, unordered, countsEmpty).content()
-                    ? Match.SAME
-                    : Match.DIFFERENT;
-        } catch (KryoSerializationException _) {
-            return Match.UNKNOWN;
-        }
-    }
-
-    /** Writes all but the fingerprint: whether there is a description, its components, the bytes after their length, and {@code hasCallersClasses}. */
+    /**
+     * Writes all but the fingerprint: whether there is a digest, and its components. Uitto 0.8 also stored two lists of places in the command's
+     * classes, the command itself, and a flag about it. These are empty now, apart from {@link #AMBIGUOUS}.
+     */
     void write(Output output) {
-        output.writeBoolean(description != null);
-        if (description != null) {
-            output.writeLong(description.content());
-            output.writeLong(description.classes());
-            output.writeVarInt(description.classId(), false);
-            output.writeBoolean(description.isSupplied());
-            for (List<Integer> places : List.of(description.removed(), description.unordered())) {
-                output.writeVarInt(places.size(), true);
-                places.forEach(output::writeInt);
+        output.writeBoolean(digest != null);
+        if (digest != null) {
+            output.writeLong(digest.content);
+            output.writeLong(digest.classes);
+            output.writeVarInt(digest.classId, false);
+            output.writeBoolean(digest.isSupplied);
+            output.writeVarInt(digest.isAmbiguous ? 1 : 0, true);
+            if (digest.isAmbiguous) {
+                output.writeInt(AMBIGUOUS);
             }
+            output.writeVarInt(0, true);
         }
-        output.writeVarInt(bytes.length, true);
-        output.writeBytes(bytes);
-        output.writeBoolean(hasCallersClasses);
+        output.writeVarInt(0, true);
+        output.writeBoolean(false);
     }
 
     static FirstCommand read(long fingerprint, Input input) {
-        CommandDescription description = input.readBoolean()
-                ? new CommandDescription(
-                        input.readLong(),
-                        input.readLong(),
-                        input.readVarInt(false),
-                        input.readBoolean(),
-                        readPlaces(input),
-                        readPlaces(input))
-                : null;
-        return new FirstCommand(fingerprint, description, input.readBytes(input.readVarInt(true)), input.readBoolean());
+        Digest digest = null;
+        if (input.readBoolean()) {
+            digest = new Digest(
+                    input.readLong(),
+                    input.readLong(),
+                    input.readVarInt(false),
+                    input.readBoolean(),
+                    readAmbiguity(input));
+            input.skip(Integer.BYTES * input.readVarInt(true));
+        }
+        input.skip(input.readVarInt(true) + 1);
+        return new FirstCommand(fingerprint, digest);
     }
 
-    private static List<Integer> readPlaces(Input input) {
-        List<Integer> places = new ArrayList<>();
+    private static boolean readAmbiguity(Input input) {
+        boolean isAmbiguous = false;
         for (int left = input.readVarInt(true); left > 0; left--) {
-            places.add(input.readInt());
+            isAmbiguous |= input.readInt() == AMBIGUOUS;
         }
-        return places;
+        return isAmbiguous;
     }
 }

@@ -19,10 +19,9 @@ import org.uitto.replicated.internal.tracing.CommandTracer.Call;
 /** The idempotency keys of one replica. Only the leader runs this code: the others just apply its row changes. Not thread-safe. */
 public final class GroupKeys {
     public static final String EXPIRY_SETTING = "uitto.idempotency.expire-after";
-    public static final String COMMAND_SIZE_SETTING = "uitto.idempotency.max-command-bytes";
 
-    /** The highest value of {@link #COMMAND_SIZE_SETTING}. */
-    public static final int MAX_COMMAND_BYTES = 8 << 20;
+    /** Stands for an entity id in the purge of the results of transactions. */
+    private static final String RESULTS_ID = "\0results";
 
     /** Rejects a command whose key was used, if it is unknown whether the command has taken effect. */
     public static final class OutcomeUnknownException extends RuntimeException {
@@ -113,10 +112,14 @@ public final class GroupKeys {
     }
 
     public Decision<Object, Object> run(Object state, KeyTask task) {
-        return new RowsChanged(task.changes().apply(StoredValues.rowsOf(state))).appendTo(Decision.none(state));
+        List<RowsChanged.Change> changes = task.changes().apply(StoredValues.rowsOf(state));
+        RowsChanged event = changes.contains(KeyRows.PURGE)
+                ? new RowsChanged(changes, EntityAddressing.Impact.ERASES, RESULTS_ID)
+                : new RowsChanged(changes);
+        return event.appendTo(Decision.none(state));
     }
 
-    /** Returns the task that removes the next keys of an entity before its erasure; null if it has none. */
+    /** Returns the task that empties the next keys of an entity before its erasure; null if none is left. */
     public @Nullable KeyTask beforeErasure(Object state, Address erasure) {
         return keys().remover.clear(StoredValues.rowsOf(state), erasure.slice(), erasure.id());
     }

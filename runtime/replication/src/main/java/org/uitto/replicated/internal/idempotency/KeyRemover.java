@@ -2,17 +2,11 @@ package org.uitto.replicated.internal.idempotency;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.uitto.concurrent.internal.ReplicaScheduler;
-import org.uitto.replicated.internal.idempotency.KeyRows.Outcome;
 import org.uitto.replicated.internal.idempotency.KeyRows.Schedule;
 import org.uitto.replicated.internal.machine.Mailboxes;
 import org.uitto.replicated.internal.machine.RowsChanged.Change;
@@ -22,30 +16,20 @@ import org.uitto.store.internal.rows.RowKey;
 import org.uitto.store.internal.rows.Rows;
 
 /**
- * Removes the keys that have expired or belong to an erased entity, for one term of a leader. It sweeps each slice a few times during the lifetime of a
+ * Removes the keys that have expired, and empties those of an erased entity, for one term of a leader. It sweeps each slice a few times during the lifetime of a
  * key, which is cheaper than writing an index by time. Not thread-safe.
  */
 final class KeyRemover {
-    private static final Logger LOG = LoggerFactory.getLogger(KeyRemover.class);
-    private static final int MAX_PAGE_SIZE = 200;
-
-    /** An upper bound for the removal of a row, with the longest entity id and key. */
-    private static final int MAX_REMOVAL_BYTES = 4_096;
-
     private static final long MAX_CHECK_INTERVAL_MILLIS = 60_000;
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
     private static final byte[] ALL = {};
 
     private final StateMachineContext context;
     private final Mailboxes<Object> mailboxes;
-
+    private final RowScanner scanner;
     private final long sweepIntervalMillis;
 
-    /** The removals of one page fit into a log entry. */
-    private final int pageSize;
-
-    /** The entities that wait for their erasure, and have no keys any more. */
-    private final Set<String> cleared = new HashSet<>();
+    /** For each entity that waits for its erasure, the first row that is not emptied yet; empty if none is left. */
+    private final Map<String, Optional<RowKey>> clearing = new HashMap<>();
 
     /** Whether a sweep is scheduled or in progress. */
     private boolean isSweeping;
@@ -53,17 +37,16 @@ final class KeyRemover {
     KeyRemover(StateMachineContext context, Mailboxes<Object> mailboxes, long sweepIntervalMillis) {
         this.context = context;
         this.mailboxes = mailboxes;
-
+        this.scanner = new RowScanner(context, mailboxes);
         this.sweepIntervalMillis = sweepIntervalMillis;
-        long halfEntryBytes = KeyTask.maxChangeBytes(context);
-        this.pageSize = (int) Math.min(MAX_PAGE_SIZE, 1 + halfEntryBytes / MAX_REMOVAL_BYTES);
     }
 
     /** Schedules the next sweep, if there are keys. */
     void scheduleSweep(Rows rows) {
         if (!isSweeping && rows.count(KeyRows.SCHEDULES) > 0) {
             isSweeping = true;
-            after(Duration.ofMillis(Math.min(sweepIntervalMillis, MAX_CHECK_INTERVAL_MILLIS)), () -> sweepFrom(0));
+            scanner.after(
+                    Duration.ofMillis(Math.min(sweepIntervalMillis, MAX_CHECK_INTERVAL_MILLIS)), () -> sweepFrom(0));
         }
     }
 
@@ -84,9 +67,9 @@ final class KeyRemover {
 
     private void sweepPage(Rows scanned, RowKey from, long nowMillis) {
         int slice = from.slice();
-        scan(scanned, from, ALL, () -> sweepFrom(slice), page -> {
+        scanner.scan(scanned, from, slice + 1, ALL, () -> sweepFrom(slice), page -> {
             List<RowKey> expired = page.stream()
-                    .filter(row -> hasExpired(row.value(), nowMillis))
+                    .filter(row -> KeyOutcome.hasExpired(row.value(), nowMillis))
                     .map(Row::key)
                     .toList();
             mailboxes.addFirst(new KeyTask("", expired, rows -> {
@@ -97,11 +80,13 @@ final class KeyRemover {
                 }
                 // A key may have been used again since the scan.
                 List<Change> changes = new ArrayList<>(expired.stream()
-                        .filter(key -> hasExpired(rows.get(key), nowMillis))
+                        .filter(key -> KeyOutcome.hasExpired(rows.get(key), nowMillis))
                         .map(KeyRows::removal)
                         .toList());
-                if (page.size() == pageSize) {
-                    sweepPage(rows, page.get(pageSize - 1).key().next(), nowMillis);
+                if (page.size() == scanner.pageSize) {
+                    sweepPage(rows, page.getLast().key().next(), nowMillis);
+                } else if (from.kind().equals(KeyRows.OUTCOMES)) {
+                    sweepPage(rows, KeyRows.LINKS.first(slice), nowMillis); // An erasure needs them until now.
                 } else {
                     changes.add(
                             schedule.emptyAtMillis() <= nowMillis
@@ -115,65 +100,44 @@ final class KeyRemover {
         });
     }
 
-    static boolean hasExpired(byte @Nullable [] outcome, long nowMillis) {
-        return outcome != null && Outcome.expiryIn(outcome) <= nowMillis;
-    }
-
-    /** Returns the task that removes the next keys of an entity, whose other commands wait meanwhile; null if it has none. */
+    /** Returns the task that empties the next keys of an entity, whose other commands wait meanwhile; null if none is left. */
     @Nullable
     KeyTask clear(Rows current, int slice, String entityId) {
-        if (cleared.remove(entityId) || Schedule.in(current, slice) == null) {
+        Optional<RowKey> from = clearing.getOrDefault(entityId, Optional.of(KeyRows.prefixOf(slice, entityId)));
+        if (from.isEmpty() || Schedule.in(current, slice) == null) {
+            clearing.remove(entityId);
             return null;
         }
-        byte[] prefix = KeyRows.prefixOf(entityId);
         return new KeyTask(entityId, List.of(), scanned -> {
             mailboxes.hold(entityId);
-            scan(scanned, KeyRows.OUTCOMES.key(slice, prefix), prefix, () -> mailboxes.release(entityId), page -> {
-                if (page.isEmpty()) {
-                    cleared.add(entityId);
-                }
-                mailboxes.addFirst(new KeyTask(
-                        entityId,
-                        List.of(),
-                        rows -> Schedule.in(rows, slice) == null
-                                ? List.of()
-                                : page.stream()
-                                        .map(Row::key)
-                                        .map(KeyRows::removal)
-                                        .toList()));
-                mailboxes.release(entityId);
+            Runnable release = () -> mailboxes.release(entityId);
+            scanner.scan(scanned, from.get(), slice + 1, KeyRows.prefixOf(entityId), release, page -> {
+                mailboxes.addFirst(new KeyTask(entityId, List.of(), rows -> emptyPage(rows, slice, entityId, page)));
+                release.run();
             });
             return List.of();
         });
     }
 
-    /** Returns the change of a slice's schedule for a new key. It covers some later keys too, so that most need none. */
-    Optional<Change> onAdded(Rows rows, int slice, String entityId, long expiresAtMillis) {
-        cleared.remove(entityId);
-        long latestMillis = expiresAtMillis + sweepIntervalMillis;
-        Schedule before =
-                Objects.requireNonNullElse(Schedule.in(rows, slice), new Schedule(Long.MAX_VALUE, Long.MIN_VALUE));
-        return before.sweepAtMillis() <= latestMillis && before.emptyAtMillis() >= expiresAtMillis
-                ? Optional.empty()
-                : Optional.of(new Schedule(
-                                Math.min(before.sweepAtMillis(), latestMillis),
-                                Math.max(before.emptyAtMillis(), latestMillis))
-                        .toRow(slice));
+    /** The keys stay until they expire, so that a late repeat does not store the erased data again. */
+    private List<Change> emptyPage(Rows rows, int slice, String entityId, List<Row> page) {
+        clearing.put(
+                entityId,
+                page.size() == scanner.pageSize
+                        ? Optional.of(page.getLast().key().next())
+                        : Optional.empty());
+        List<Change> changes = new ArrayList<>();
+        for (Row row : Schedule.in(rows, slice) == null ? List.<Row>of() : page) {
+            KeyOutcome outcome = KeyOutcome.of(row.value());
+            if (!outcome.isErased()) {
+                changes.add(new Change(row.key(), outcome.erased().toBytes()));
+            }
+        }
+        return changes;
     }
 
-    private void scan(Rows rows, RowKey from, byte[] prefix, Runnable retry, Consumer<List<Row>> onPage) {
-        rows.scan(from.kind(), from.slice(), from.slice() + 1, from.bytes(), KeyRows.endOf(prefix), pageSize)
-                .whenComplete((page, failure) -> {
-                    if (failure == null) {
-                        mailboxes.execute(() -> onPage.accept(page));
-                    } else {
-                        LOG.warn("Cannot read the idempotency keys of slice {}; retrying", from.slice(), failure);
-                        after(RETRY_DELAY, retry);
-                    }
-                });
-    }
-
-    private void after(Duration delay, Runnable task) {
-        ReplicaScheduler.scheduleOnce(context.system(), delay, () -> mailboxes.execute(task));
+    /** Records that an entity has a new key, which an interrupted {@link #clear} has not seen. */
+    void onAdded(String entityId) {
+        clearing.remove(entityId);
     }
 }

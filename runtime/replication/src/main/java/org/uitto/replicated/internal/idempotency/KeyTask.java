@@ -16,6 +16,11 @@ import org.uitto.store.internal.rows.Rows;
  * @param changes computes the changes from the speculative rows
  */
 public record KeyTask(String entityId, List<RowKey> reads, Function<Rows, List<Change>> changes) {
+    /** Returns a task that changes nothing. */
+    static KeyTask reading(String entityId, List<RowKey> reads) {
+        return new KeyTask(entityId, reads, _ -> List.of());
+    }
+
     /** Returns the size up to which a task may collect changes of rows: half of a log entry. */
     public static long maxChangeBytes(StateMachineContext context) {
         return MessageSettings.of(context.system().settings().config()).maxMessageBytes();

@@ -14,10 +14,9 @@ public final class StoredReplies {
     /**
      * Some replies.
      *
-     * @param commands the first commands that their keys have kept, each as a {@code StoredValue}
      * @param next where the next page starts; empty after the last one
      */
-    public record Page(List<byte[]> replies, List<byte[]> commands, Optional<RowKey> next) {}
+    public record Page(List<byte[]> replies, Optional<RowKey> next) {}
 
     private StoredReplies() {}
 
@@ -43,13 +42,7 @@ public final class StoredReplies {
                         PAGE_SIZE)
                 .thenApply(page -> new Page(
                         page.stream()
-                                .map(row -> KeyRows.Outcome.of(row.value()).reply())
-                                .toList(),
-                        page.stream()
-                                .map(row -> KeyRows.Outcome.of(row.value())
-                                        .command()
-                                        .bytes())
-                                .filter(bytes -> bytes.length > 0)
+                                .map(row -> KeyOutcome.of(row.value()).reply())
                                 .toList(),
                         page.size() == PAGE_SIZE
                                 ? Optional.of(page.get(PAGE_SIZE - 1).key().next())

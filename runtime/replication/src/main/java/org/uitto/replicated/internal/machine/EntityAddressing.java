@@ -30,6 +30,11 @@ public interface EntityAddressing {
         return false;
     }
 
+    /** Returns the id of the entity that a command erases, also in a former owner of its slice; null for any other command. */
+    default @Nullable String erasedBy(Object command) {
+        return null;
+    }
+
     /** Returns all entities of a transaction, the first of which is that of its {@link Address}; null for any other command. */
     default @Nullable List<String> participantsOf(Object command) {
         return null;

@@ -31,6 +31,11 @@ public interface ProcedureCall {
 
     ActorRef<TransactionOutcome> replyTo();
 
+    /** Returns the form that protocol version 8 has. */
+    default ProcedureCall withoutOwner() {
+        return this;
+    }
+
     /**
      * Runs the procedure on one state. That changes nothing, so it can always be repeated.
      *

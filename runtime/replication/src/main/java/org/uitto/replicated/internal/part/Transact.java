@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.Envelope;
 
 /** A request of a transaction to its shared log; see {@code docs/internals/mechanisms/transactions.md}. Immutable. */
@@ -70,6 +69,15 @@ public final class Transact implements Compound {
         }
     }
 
+    /** The header of a request whose key has an owner; protocol version 9. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    public record OwnedHeader(Header header, long mark, KeyOwner owner, long[] sources) implements Compound.Header {
+        @Override
+        public Transact with(List<Object> values) {
+            return new Transact(header, header.with(values).steps, mark, owner, sources);
+        }
+    }
+
     /** Marks the reply of a read that has found a conflict by itself. */
     public interface Outdated {
         /** Returns the entity that has changed; empty if that is unknown. */
@@ -79,15 +87,14 @@ public final class Transact implements Compound {
         String doubt();
     }
 
-    /** The only command of the entities in {@link #KEYS_PART}. The leader creates it, and its reply is what the key stores. */
-    public record Echo(Object reply, ActorRef<Object> replyTo) implements KryoSerializable {}
-
     /** Up to this many steps, a search is faster than a set. */
     private static final int FEW_STEPS = 8;
 
     private final Header header;
     private final List<InPart> steps;
     private final long mark;
+    private final KeyOwner owner;
+    private final long[] sources;
     private volatile @Nullable List<String> participants;
     private volatile @Nullable String firstEntity;
 
@@ -96,7 +103,13 @@ public final class Transact implements Compound {
     }
 
     public Transact(Header header, List<InPart> steps, long mark) {
+        this(header, steps, mark, KeyOwner.ANY, ResultSources.NONE);
+    }
+
+    public Transact(Header header, List<InPart> steps, long mark, KeyOwner owner, long[] sources) {
         this.mark = mark;
+        this.owner = owner;
+        this.sources = sources;
         this.header = header;
         this.steps = steps;
     }
@@ -108,7 +121,29 @@ public final class Transact implements Compound {
 
     @Override
     public Compound.Header sentHeader() {
+        if (!owner.isAny()) {
+            return new OwnedHeader(header, mark, owner, sources);
+        }
         return mark == NO_MARK ? header : new MarkedHeader(header, mark);
+    }
+
+    /** Returns the form that protocol version 8 has. */
+    public Transact withoutOwner() {
+        return owner.isAny() ? this : new Transact(header, steps, mark);
+    }
+
+    public Transact withSteps(List<InPart> others) {
+        return new Transact(header, others, mark, owner, sources);
+    }
+
+    /** Returns the owner of its idempotency key. */
+    public KeyOwner owner() {
+        return owner;
+    }
+
+    /** Returns the {@link ResultSources} of the result that its key stores. */
+    public long[] sources() {
+        return sources;
     }
 
     /** Returns the latest {@link TransactionOutcome#mark} that the sender of a commit with a key had from this log. */

@@ -36,7 +36,7 @@ public sealed interface ProxyInput extends NoSerializationVerificationNeeded, De
      * @param acceptsChunks whether the group accepts chunked commands
      * @param lineage the lineage of the replica's log, which may be {@link Lineage#UNKNOWN}; empty if the replica or
      *     the proxy runs Uitto 0.1 or 0.2
-     * @param keyVersion the highest of the protocol versions 5, 7 and 8 that the group has agreed on, or else 0. Each changes how idempotency keys are sent
+     * @param keyVersion the highest of the protocol versions 5, 7, 8 and 9 that the group has agreed on, or else 0. Each changes how idempotency keys are sent
      */
     record LeaderInfo(
             long term,
@@ -135,8 +135,16 @@ public sealed interface ProxyInput extends NoSerializationVerificationNeeded, De
     /** The proxy's group is a part of the shared log whose group is {@code log}. Needs protocol version 7. */
     record Aliased(GroupId log) implements FromReplica {}
 
-    /** The requested session is open. */
-    record SessionOpened(long session) implements FromReplica {}
+    /**
+     * The requested session is open.
+     *
+     * @param hasKeyOwners whether the group has protocol version 9
+     */
+    record SessionOpened(long session, boolean hasKeyOwners) implements FromReplica {
+        public SessionOpened(long session) {
+            this(session, false);
+        }
+    }
 
     /** The commands of this attempt were not handled, because their session has expired or never existed. */
     record SessionUnknown(long attempt) implements FromReplica {}

@@ -19,6 +19,7 @@ import org.uitto.replicated.internal.codec.LocalCopies;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.KeyedCommand;
+import org.uitto.replicated.internal.part.ProcedureCall;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.protocol.CommandTraceContexts;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandPayload;
@@ -89,7 +90,7 @@ public final class CommandPacker {
         return new Packed(chosen, new LocalCommands(commands, takeContexts()));
     }
 
-    /** Sets the protocol version that the group is known to have reached, which decides the form of a {@link KeyedCommand}. */
+    /** Sets the protocol version that the group is known to have reached, which decides the form of a request with an idempotency key. */
     void setKeyVersion(int version) {
         keyVersion = version;
     }
@@ -99,7 +100,13 @@ public final class CommandPacker {
     }
 
     private Object toSend(Object command) {
-        if (keyVersion >= ProtocolVersion.SEVENTH) {
+        if (keyVersion >= ProtocolVersion.NINTH) {
+            return command;
+        } else if (command instanceof Transact request) {
+            return request.withoutOwner();
+        } else if (command instanceof ProcedureCall call) {
+            return call.withoutOwner();
+        } else if (keyVersion >= ProtocolVersion.SEVENTH) {
             return command;
         } else if (command instanceof Envelope envelope && envelope.message() instanceof KeyedCommand keyed) {
             return ValueBuilder.replacePart(envelope, keyed, readable(keyed));

@@ -16,6 +16,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.AskHome;
 import org.uitto.log.Lineage;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
@@ -443,6 +444,9 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onSessionOpened(SessionOpened opened) {
+        if (opened.hasKeyOwners()) { // The follower that has named the leader may not know that yet.
+            commands.enableKeysOf(ProtocolVersion.NINTH);
+        }
         if (commands.onSessionOpened(opened.session())) {
             if (history.isConfirmationOlderThan(now() - settings.suspectAfter().toNanos())) {
                 leaders.forget(); // Its address may now belong to a rebuilt group, which only a leader report reveals.

@@ -1,6 +1,5 @@
 package org.uitto.replicated.internal.release;
 
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -49,7 +48,6 @@ final class StoredValueCheck {
     private final Iterator<String> parts;
     private String part = "";
     private Iterator<byte[]> replies;
-    private Iterator<byte[]> keyedCommands = Collections.emptyIterator();
     private @Nullable RowKey nextKey;
     private @Nullable CompletableFuture<StoredReplies.Page> keyPage;
     private long valueCount;
@@ -90,8 +88,6 @@ final class StoredValueCheck {
                 bytes += check(messages.next(), Place.MESSAGES);
             } else if (replies.hasNext()) {
                 bytes += checkReply(replies.next());
-            } else if (keyedCommands.hasNext()) {
-                bytes += check(StoredValue.ofBytes(keyedCommands.next(), kryo), Place.REPLIES);
             } else if (nextKey == null && parts.hasNext()) {
                 part = parts.next();
                 nextKey = StoredReplies.first(StoredValues.rowsOf(states.get(part)))
@@ -115,7 +111,6 @@ final class StoredValueCheck {
             return false;
         }
         replies = page.join().replies().iterator();
-        keyedCommands = page.join().commands().iterator();
         nextKey = page.join().next().orElse(null);
         return true;
     }
@@ -123,7 +118,7 @@ final class StoredValueCheck {
     private int check(StoredValue value, Place place) {
         List<String> classNames = value.otherVersions(kryo);
         add(classNames, place);
-        if (!classNames.isEmpty() && place != Place.REPLIES) {
+        if (!classNames.isEmpty()) {
             try {
                 value.value(kryo, VersionDifferences.ofUnconverted());
             } catch (KryoSerializationException e) {

@@ -21,7 +21,7 @@ import org.uitto.replicated.internal.state.EventAndReplySizeLimits;
 final class KnownLeader {
     /** The protocol versions that change how proxies send idempotency keys, latest first. */
     private static final List<Integer> KEY_VERSIONS =
-            List.of(ProtocolVersion.EIGHTH, ProtocolVersion.SEVENTH, ProtocolVersion.FIFTH);
+            List.of(ProtocolVersion.NINTH, ProtocolVersion.EIGHTH, ProtocolVersion.SEVENTH, ProtocolVersion.FIFTH);
 
     private final ReplicaSetup setup;
     private final ReplyBatcher replies;

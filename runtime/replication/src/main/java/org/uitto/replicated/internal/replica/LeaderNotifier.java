@@ -24,7 +24,7 @@ final class LeaderNotifier {
 
     private final Set<ActorRef<ProxyInput>> proxies = new LinkedHashSet<>();
 
-    /** All proxies that have ever asked, until they are notified of protocol version 8. */
+    /** All proxies that have ever asked, until they are notified of protocol version 9. */
     private final Set<ActorRef<ProxyInput>> awaitingUpgrade = new LinkedHashSet<>();
 
     private final Set<ActorRef<ProxyInput>> awaitingLineage = new LinkedHashSet<>();
@@ -50,7 +50,7 @@ final class LeaderNotifier {
 
     /** Notifies the proxies that the group has a later protocol version. */
     void onUpgraded(LeaderInfo info) {
-        isUpgraded = info.keyVersion() >= ProtocolVersion.EIGHTH;
+        isUpgraded = info.keyVersion() >= ProtocolVersion.NINTH;
         awaitingUpgrade.forEach(proxy -> send(proxy, info));
         if (isUpgraded) {
             awaitingUpgrade.clear();

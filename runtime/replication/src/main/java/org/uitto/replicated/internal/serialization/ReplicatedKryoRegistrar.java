@@ -27,6 +27,7 @@ import org.uitto.replicated.internal.codec.ErrorReplies.ErrorReply;
 import org.uitto.replicated.internal.compatibility.PaddedNumber;
 import org.uitto.replicated.internal.effect.CommandDescription;
 import org.uitto.replicated.internal.effect.KeyedCommand;
+import org.uitto.replicated.internal.part.KeyOwner;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.part.TransactionOutcome;
 import org.uitto.replicated.internal.protocol.ErasureProgress;
@@ -105,8 +106,9 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
     private static final int TRANSACTION_OUTCOME = 812;
     private static final int OUTCOME_KIND = 813;
     private static final int NO_REPLY = 814;
-    private static final int KEY_ECHO = 820;
     private static final int MARKED_TRANSACT = 829;
+    private static final int OWNED_TRANSACT = 830;
+    private static final int KEY_OWNER = 831;
     private static final int RETIRE_PART = 841;
     private static final int PART_RETIRED = 842;
     private static final int REPEAT_PURGE = 843;
@@ -115,6 +117,9 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
     private static final int HAS_FIFTH_VERSION = 1;
     private static final int HAS_SEVENTH_VERSION = 2;
     private static final int HAS_EIGHTH_VERSION = 3;
+
+    /** An opened session has this tag too. */
+    private static final int HAS_NINTH_VERSION = 4;
 
     /** The tag of a status request. */
     private static final int WANTS_FIELDS = 1;
@@ -175,6 +180,7 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
                             .addFlag(HAS_FIFTH_VERSION, info.keyVersion() >= ProtocolVersion.FIFTH)
                             .addFlag(HAS_SEVENTH_VERSION, info.keyVersion() >= ProtocolVersion.SEVENTH)
                             .addFlag(HAS_EIGHTH_VERSION, info.keyVersion() >= ProtocolVersion.EIGHTH)
+                            .addFlag(HAS_NINTH_VERSION, info.keyVersion() >= ProtocolVersion.NINTH)
                             .writeTrailing(output);
                 },
                 input -> {
@@ -190,7 +196,9 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
     }
 
     private static int keyVersionIn(TaggedFields tags) {
-        if (tags.flag(HAS_EIGHTH_VERSION)) {
+        if (tags.flag(HAS_NINTH_VERSION)) {
+            return ProtocolVersion.NINTH;
+        } else if (tags.flag(HAS_EIGHTH_VERSION)) {
             return ProtocolVersion.EIGHTH;
         } else if (tags.flag(HAS_SEVENTH_VERSION)) {
             return ProtocolVersion.SEVENTH;
@@ -200,7 +208,17 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
 
     private static void addSessions(MessageRegistry messages, ActorRefSerializer refs) {
         messages.addFields(OpenSession.class, OPEN_SESSION, ref(refs));
-        messages.addFields(SessionOpened.class, SESSION_OPENED, VAR_LONG);
+        messages.add(
+                SessionOpened.class,
+                SESSION_OPENED,
+                (output, opened) -> {
+                    VAR_LONG.write(output, opened.session());
+                    new TaggedFields()
+                            .addFlag(HAS_NINTH_VERSION, opened.hasKeyOwners())
+                            .writeTrailing(output);
+                },
+                input -> new SessionOpened(
+                        VAR_LONG.read(input), TaggedFields.readTrailing(input).flag(HAS_NINTH_VERSION)));
         messages.addFields(SessionUnknown.class, SESSION_UNKNOWN, VAR_LONG);
         messages.add(
                 RequestAcknowledgement.class,
@@ -356,7 +374,8 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
         messages.registrations().register(TransactionOutcome.Header.class, TRANSACTION_OUTCOME);
         messages.registrations().register(TransactionOutcome.Kind.class, OUTCOME_KIND);
         messages.registrations().register(TransactionOutcome.NoReply.class, NO_REPLY);
-        messages.registrations().register(Transact.Echo.class, KEY_ECHO);
+        messages.registrations().register(Transact.OwnedHeader.class, OWNED_TRANSACT);
+        messages.registrations().register(KeyOwner.class, KEY_OWNER);
         messages.registrations().register(LogCommand.RetirePart.class, RETIRE_PART);
         messages.registrations().register(LogCommand.PartRetired.class, PART_RETIRED);
         messages.registrations().register(LogCommand.RepeatPurge.class, REPEAT_PURGE);

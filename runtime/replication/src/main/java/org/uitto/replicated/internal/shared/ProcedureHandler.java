@@ -110,7 +110,7 @@ final class ProcedureHandler implements CallHandler<SharedState> {
     private void onRefused(ProcedureCall call) {
         Transact lookup = call.lookup();
         if (lookup != null) {
-            transactions.raiseFence(lookup);
+            transactions.keys.raiseFence(lookup);
         }
     }
 
@@ -237,7 +237,7 @@ final class ProcedureHandler implements CallHandler<SharedState> {
                 return null;
             }
             awaitTurn(lookup.participants(), lookup, true);
-            TransactionOutcome stored = transactions.lookUp(state, lookup);
+            TransactionOutcome stored = transactions.keys.lookUp(state, lookup);
             return stored == null ? null : ProcedureCall.Expansion.of(stored);
         }
 

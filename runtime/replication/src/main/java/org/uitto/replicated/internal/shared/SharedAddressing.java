@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.replicated.Envelope;
 import org.uitto.replicated.internal.erasure.Erasures;
+import org.uitto.replicated.internal.idempotency.ResultEraser;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.EntityAddressing.Impact;
 import org.uitto.replicated.internal.part.Blank;
@@ -41,6 +42,7 @@ public final class SharedAddressing implements EntityAddressing {
         return switch (command) {
             case SharedLeadership.AwaitPart await -> new Address(await.key(), 0, command, null, false, "");
             case TransactionKeys.AddPart add -> new Address(add.mailbox(), 0, command, null, false, "");
+            case ResultEraser.Start start -> new Address(start.mailbox(), 0, command, null, false, "");
             case ProcedureCall call -> new Address(call.mailbox(), 0, command, null, false, "");
             case Transact request -> new Address(request.participants().getFirst(), 0, command, null, false, "");
             case InPart inPart -> {
@@ -60,6 +62,12 @@ public final class SharedAddressing implements EntityAddressing {
     @Override
     public Object messageOf(Object command) {
         return command instanceof InPart inPart ? ofAnyPart.messageOf(inPart.value()) : command;
+    }
+
+    /** Returns the id within the command's part. */
+    @Override
+    public @Nullable String erasedBy(Object command) {
+        return command instanceof InPart inPart ? ofAnyPart.erasedBy(inPart.value()) : null;
     }
 
     @Override

@@ -25,8 +25,12 @@ final class SharedLeadership {
     /** The most entities whose commands wait, which is far below the limit of the mailboxes. */
     private static final int MAX_WAITING = 1_000;
 
-    /** Makes the commands of an entity wait for its part. */
-    record AwaitPart(String key) {}
+    /** Makes the commands of an entity wait for a part. */
+    record AwaitPart(String key, String part) {
+        AwaitPart(String key) {
+            this(key, InPart.partOf(key));
+        }
+    }
 
     private final Mailboxes<Object> mailboxes;
     private final Map<String, List<String>> heldByPart = new TreeMap<>();
@@ -52,9 +56,7 @@ final class SharedLeadership {
 
     void hold(AwaitPart command) {
         mailboxes.hold(command.key());
-        heldByPart
-                .computeIfAbsent(InPart.partOf(command.key()), _ -> new ArrayList<>())
-                .add(command.key());
+        heldByPart.computeIfAbsent(command.part(), _ -> new ArrayList<>()).add(command.key());
         heldCount++;
     }
 

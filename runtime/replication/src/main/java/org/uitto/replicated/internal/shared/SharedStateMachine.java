@@ -6,12 +6,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.MessageStatus;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.idempotency.ResultEraser;
 import org.uitto.replicated.internal.machine.MultiPartRead;
 import org.uitto.replicated.internal.machine.Parts;
 import org.uitto.replicated.internal.machine.PrerequisiteException;
@@ -25,6 +28,7 @@ import org.uitto.replicated.internal.messaging.MessageCommand;
 import org.uitto.replicated.internal.part.CallHandler;
 import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.part.ProcedureCall;
+import org.uitto.replicated.internal.part.ResultSources;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.part.UnreadEvent;
 import org.uitto.replicated.internal.protocol.ErrorCode;
@@ -145,8 +149,16 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         Object plain = command instanceof Traced traced ? traced.command() : command;
         Handling trace = command instanceof Traced traced ? traced.trace() : Handling.NONE;
         return switch (plain) {
-            case InPart inPart ->
-                handle(state, inPart, command instanceof Traced ? new Traced(inPart.value(), trace) : inPart.value());
+            case InPart inPart -> {
+                erasedSourceOf(inPart)
+                        .ifPresent(source -> transactions.keys.eraser().onErased(source));
+                yield handle(
+                        state, inPart, command instanceof Traced ? new Traced(inPart.value(), trace) : inPart.value());
+            }
+            case ResultEraser.Start start -> {
+                transactions.keys.eraser().start(start);
+                yield Decision.none(state);
+            }
             case Transact request -> {
                 catalog.requireVersion();
                 yield transactions.handle(state, request, trace);
@@ -305,10 +317,39 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
                             log.addressing.addressOf(command).entityId()))
                     : null;
         }
+        Object forResults = prerequisiteOfErasure(state, inPart);
+        if (forResults != null) {
+            return forResults;
+        }
         Object first = inPart.value() instanceof CodecException
                 ? null
                 : runner.machine.prerequisite(runner.stateIn(state), inPart.value());
         return first == null ? null : new InPart(inPart.part(), first);
+    }
+
+    /** Returns the entity that a command erases, as a source of stored results. */
+    private OptionalLong erasedSourceOf(InPart command) {
+        String entityId = log.addressing.erasedBy(command);
+        return entityId == null
+                ? OptionalLong.empty()
+                : OptionalLong.of(
+                        ResultSources.of(command.part().substring(command.part().indexOf('-') + 1), entityId));
+    }
+
+    /** An erasure waits until the results of transactions are dropped. Only those of protocol version 9 can be found. */
+    private @Nullable Object prerequisiteOfErasure(SharedState state, InPart command) {
+        OptionalLong source = erasedSourceOf(command);
+        if (source.isEmpty()
+                || state.catalog.find(Transact.KEYS_PART) == null
+                || context.protocolVersion().getAsInt() < ProtocolVersion.NINTH) {
+            return null;
+        }
+        String mailbox = log.addressing.addressOf(command).id();
+        if (runners.isStarting(Transact.KEYS_PART) && leadership().mayWait(true)) {
+            return new AwaitPart(mailbox, Transact.KEYS_PART);
+        }
+        var _ = transactions.keys.runnerFor(state, command);
+        return transactions.keys.eraser().prerequisite(mailbox, source.getAsLong());
     }
 
     private @Nullable Object prerequisiteOfKey(SharedState state, Transact request) {
@@ -400,8 +441,8 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
                 }
             }
             case ReplicaNotice.Stopped _ -> runners.stop();
-            case ReplicaNotice.Elected _ -> {
-                transactions.onElected();
+            case ReplicaNotice.Elected elected -> {
+                transactions.keys.onElected(elected);
                 signals.onNotice(state, notice);
             }
             case ReplicaNotice.Signaled _, ReplicaNotice.LineageChanged _ -> signals.onNotice(state, notice);

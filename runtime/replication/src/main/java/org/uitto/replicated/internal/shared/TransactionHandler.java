@@ -12,12 +12,10 @@ import java.util.function.IntSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.pattern.StatusReply;
 import org.jspecify.annotations.Nullable;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
-import org.uitto.replicated.internal.idempotency.KeyFences;
 import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.machine.RowsChanged;
 import org.uitto.replicated.internal.machine.StateMachineContext;
@@ -50,6 +48,7 @@ final class TransactionHandler {
         Object prerequisite(SharedState state, InPart command);
     }
 
+    final TransactionKeys keys;
     private final Parts parts;
     private final PartRunners runners;
     private final StateMachineContext context;
@@ -60,20 +59,13 @@ final class TransactionHandler {
 
     private @Nullable ValueCodec codec;
 
-    /** Those of this term; null before its first request with a key. */
-    private @Nullable KeyFences fences;
-
     TransactionHandler(Parts parts, PartRunners runners, StateMachineContext context) {
+        this.keys = new TransactionKeys(parts, context);
         this.parts = parts;
         this.runners = runners;
         this.context = context;
         this.ignored = context.system().ignoreRef();
         this.deadLetters = context.system().deadLetters();
-    }
-
-    /** Another leader may have seen requests since this one's last term. */
-    void onElected() {
-        fences = null;
     }
 
     /** Returns the first command that must precede one of the steps. A part expects one call for each entity and attempt. */
@@ -101,11 +93,11 @@ final class TransactionHandler {
             return answer(state, request, new TransactionOutcome.Done(List.of(reply), hashOf(reply)));
         }
         if (request.hasKey()) {
-            TransactionOutcome known = lookUp(state, request);
+            TransactionOutcome known = keys.lookUp(state, request);
             if (known != null) {
                 return answer(state, request, known);
             }
-            raiseFence(request);
+            keys.raiseFence(request);
         }
         for (int i = 0; i < header.hashes().size(); i++) {
             Object reply = read(state, request.values().get(i), trace);
@@ -122,46 +114,12 @@ final class TransactionHandler {
                 : new Commit(state, request, trace).run();
     }
 
-    /** Returns the outcome that the key of a request has stored, or that it is fenced out; null if it can be handled. */
-    @Nullable
-    TransactionOutcome lookUp(SharedState state, Transact request) {
-        if (state.catalog.find(Transact.KEYS_PART) != null
-                && replyOf(useKey(state, request, TransactionKeys.Unused.INSTANCE))
-                        instanceof TransactionOutcome stored) {
-            return stored;
-        }
-        return request.mark() == Transact.NO_MARK
-                        || fences().admits(
-                                        KeyFences.NO_SESSION, request.header().key(), request.mark())
-                ? null
-                : new TransactionOutcome.FencedOut(mark());
-    }
-
-    /** However this request ends, no commit with its key that was sent before passes after it. */
-    void raiseFence(Transact request) {
-        fences().raise(KeyFences.NO_SESSION, request.header().key());
-    }
-
-    private KeyFences fences() {
-        fences = fences == null ? new KeyFences(context) : fences;
-        return fences;
-    }
-
-    /** A caller sends a mark only after it has received one, so an earlier protocol version gives none. */
-    private long mark() {
-        return context.protocolVersion().getAsInt() >= ProtocolVersion.EIGHTH ? fences().mark() : Transact.NO_MARK;
-    }
-
     private Decision<Object, SharedState> answer(SharedState state, Transact request, TransactionOutcome outcome) {
         TransactionOutcome reply =
-                request.hasKey() && outcome.mayHaveMark(request.header().mode()) ? outcome.withMark(mark()) : outcome;
+                request.hasKey() && outcome.mayHaveMark(request.header().mode())
+                        ? outcome.withMark(keys.mark())
+                        : outcome;
         return Decision.of(state, List.of(new Step.Reply(request.replyTo().unsafeUpcast(), reply)));
-    }
-
-    private Decision<Object, Object> useKey(SharedState state, Transact request, Object reply) {
-        PartRunner keys = parts.runnerFor(state, new InPart(Transact.KEYS_PART, request));
-        return parts.decide(
-                state, keys, TransactionKeys.step(keys, request, reply, ignored).value());
     }
 
     /** Returns the reply that goes to the caller of the transaction. */
@@ -276,9 +234,10 @@ final class TransactionHandler {
                 }
                 List<Object> reply =
                         header.resultStep() == Transact.NO_STEP ? List.of() : List.of(replies.get(header.resultStep()));
+                PartRunner runner = keys.runnerFor(state, request);
                 add(
-                        Objects.requireNonNull(runners.running(Transact.KEYS_PART)),
-                        useKey(state, request, new TransactionOutcome.Repeated(header.result(), reply)));
+                        runner,
+                        keys.store(state, runner, request, new TransactionOutcome.Repeated(header.result(), reply)));
             }
             events.addAll(rowChanges);
             steps.add(new Step.Reply(request.replyTo().unsafeUpcast(), new TransactionOutcome.Done(replies)));

@@ -18,7 +18,6 @@ import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.codec.BufferTrimmer;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
-import org.uitto.replicated.internal.idempotency.GroupKeys;
 import org.uitto.replicated.internal.idempotency.KeyRows;
 import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.protocol.SessionReplyCache;
@@ -27,6 +26,8 @@ import org.uitto.replicated.internal.session.CommandOrigin;
 
 /** Serializes the log entry of one command at a time, and the schemas that its events need in one term. Not thread-safe. */
 final class CommandEntryWriter {
+    /** The size by which the rows of an idempotency key may exceed the limit of a reply. */
+    private static final int EXTRA_KEY_BYTES = 8 << 20;
 
     private final ValueCodec codec;
     private final EventAndReplySizeLimits limits;
@@ -102,9 +103,9 @@ final class CommandEntryWriter {
         return command;
     }
 
-    /** A key's row holds a reply and a command. The entry must still fit into a message. */
+    /** The rows of a key hold a reply, and the links to a transaction's result. The entry must still fit into a message. */
     private SizeLimit keyLimit(SizeLimit ofReply) {
-        long wantedBytes = (long) ofReply.maxBytes() + GroupKeys.MAX_COMMAND_BYTES;
+        long wantedBytes = (long) ofReply.maxBytes() + EXTRA_KEY_BYTES;
         int freeBytes = maxEntryBytes - entry.position();
         return wantedBytes <= freeBytes
                 ? new SizeLimit((int) wantedBytes, ofReply.setting())

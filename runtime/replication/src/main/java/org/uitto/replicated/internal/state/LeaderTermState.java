@@ -18,6 +18,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.Payloads;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.machine.EntityAddressing;
@@ -161,7 +162,9 @@ public final class LeaderTermState<Command, Event, State> {
 
     /** Notifies the proxy of the oldest proposed session that it is committed. */
     void onSessionOpened(long session) {
-        replies.tell(sessionRequesters.remove(), new SessionOpened(session));
+        replies.tell(
+                sessionRequesters.remove(),
+                new SessionOpened(session, setup.codec().protocolVersion() >= ProtocolVersion.NINTH));
     }
 
     public LeadershipConfirmations confirmations() {

@@ -2,12 +2,10 @@ package org.uitto.replicated.internal.idempotency;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.uitto.replicated.internal.idempotency.FirstCommand.Match.DIFFERENT;
-import static org.uitto.replicated.internal.idempotency.FirstCommand.Match.DIFFERENT_CHECKSUM;
+import static org.uitto.replicated.internal.idempotency.FirstCommand.Match.INCOMPARABLE;
 import static org.uitto.replicated.internal.idempotency.FirstCommand.Match.SAME;
-import static org.uitto.replicated.internal.idempotency.FirstCommand.Match.UNKNOWN;
+import static org.uitto.replicated.internal.idempotency.FirstCommand.Match.UNRECOGNIZED;
 
-import com.esotericsoftware.kryo.io.Input;
-import com.esotericsoftware.kryo.io.Output;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -42,10 +40,12 @@ import org.uitto.kryo.Formerly;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.Removed;
 import org.uitto.kryo.internal.StructuralChecksum;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.effect.CommandDescription;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.idempotency.FirstCommand.Match;
+import org.uitto.replicated.internal.part.KeyOwner;
 
 /** Compares commands between two releases of an application, each of which may be a caller or a leader. */
 @SuppressWarnings("NullableOptional") // Applications have such commands.
@@ -227,7 +227,6 @@ class FirstCommandTest {
             New.Patch.class,
             New.Offer.class);
     private static final List<Release> BOTH = List.of(OLD, NEW);
-    private static final int KEPT = 1 << 16;
 
     @AfterAll
     static void stop() {
@@ -252,29 +251,32 @@ class FirstCommandTest {
     }
 
     private static Match compare(
-            KeyedCommand first, Release storing, KeyedCommand second, Release comparing, int maxBytes)
-            throws Exception {
-        KeyedCommand received = callerOf(first.message()).send(first, storing);
-        Output row = new Output(64, -1);
-        FirstCommand.of(storing.kryo, received, received.message(), maxBytes).write(row);
-        return FirstCommand.read(first.fingerprint(), new Input(row.toBytes()))
-                .compare(comparing.kryo, callerOf(second.message()).send(second, comparing));
+            KeyedCommand first, Release storing, KeyedCommand second, Release comparing, int version) throws Exception {
+        FirstCommand command =
+                FirstCommand.of(storing.kryo, callerOf(first.message()).send(first, storing));
+        KeyOutcome stored = KeyOutcome.of(
+                KeyOutcome.first(version, first.key(), 1, command, true, KeyOwner.ANY, KeyOutcome.NO_REPLY)
+                        .toBytes());
+        return stored.command()
+                .compare(comparing.kryo, callerOf(second.message()).send(second, comparing), stored.salt(second.key()));
     }
 
-    /** Checks both orders of the commands, with each of {@code leaders} as the first and the second leader. */
-    private static void check(Match expected, List<Release> leaders, int maxBytes, KeyedCommand one, KeyedCommand other)
+    /** Checks both orders of the commands, with each of {@code leaders} as the first and the second leader, with and without a salt. */
+    private static void check(Match expected, List<Release> leaders, KeyedCommand one, KeyedCommand other)
             throws Exception {
         for (Release storing : leaders) {
             for (Release comparing : leaders) {
-                String where = " at leaders " + BOTH.indexOf(storing) + " and " + BOTH.indexOf(comparing);
-                assertEquals(expected, compare(one, storing, other, comparing, maxBytes), one + " first" + where);
-                assertEquals(expected, compare(other, storing, one, comparing, maxBytes), other + " first" + where);
+                for (int version : List.of(ProtocolVersion.EIGHTH, ProtocolVersion.NINTH)) {
+                    String where = " first at leaders " + BOTH.indexOf(storing) + " and " + BOTH.indexOf(comparing);
+                    assertEquals(expected, compare(one, storing, other, comparing, version), one + where);
+                    assertEquals(expected, compare(other, storing, one, comparing, version), other + where);
+                }
             }
         }
     }
 
     private static void check(Match expected, Object one, Object other) throws Exception {
-        check(expected, BOTH, KEPT, described(one), described(other));
+        check(expected, BOTH, described(one), described(other));
     }
 
     private static Old.Order order(Old.Speed speed, String... items) {
@@ -296,100 +298,61 @@ class FirstCommandTest {
     }
 
     @Test
-    void renamedReorderedAndAddedPartsMakeNoDifferenceEvenIfTheCommandIsNotKept() throws Exception {
-        for (int maxBytes : List.of(KEPT, 0)) {
-            check(
-                    SAME,
-                    List.of(NEW),
-                    maxBytes,
-                    described(order(Old.Speed.SLOW, "a", "b")),
-                    described(purchase(New.Pace.RELAXED, "a", "b")));
-            check(
-                    SAME,
-                    BOTH,
-                    maxBytes,
-                    described(order(Old.Speed.FAST, "a", "b")),
-                    described(purchase(New.Pace.FAST, "a", "b")));
-        }
-        check(DIFFERENT, order(Old.Speed.FAST, "a", "b"), purchase(New.Pace.FAST, "b", "a"));
+    void renamedReorderedAndAddedPartsMakeNoDifference() throws Exception {
         check(
-                DIFFERENT,
+                SAME,
                 List.of(NEW),
-                KEPT,
+                described(order(Old.Speed.SLOW, "a", "b")),
+                described(purchase(New.Pace.RELAXED, "a", "b")));
+        check(SAME, order(Old.Speed.FAST, "a", "b"), purchase(New.Pace.FAST, "a", "b"));
+        check(UNRECOGNIZED, order(Old.Speed.FAST, "a", "b"), purchase(New.Pace.FAST, "b", "a"));
+        check(
+                UNRECOGNIZED,
+                List.of(NEW),
                 described(order(Old.Speed.SLOW, "a")),
                 described(purchase(New.Pace.FAST, "a")));
     }
 
     @Test
     @SuppressWarnings("NullAway") // Null leaves a value as it is, and an empty Optional clears it.
-    void nullDiffersFromAnEmptyOptional() throws Exception {
+    void nullIsNoRepeatOfAnEmptyOptional() throws Exception {
         Function<Object, KeyedCommand> plan = any -> described(new Old.Plan(List.of(), Set.of(), linked(), any));
         for (Object empty : List.of(Optional.empty(), OptionalInt.empty(), scala.Option.empty())) {
-            check(DIFFERENT, List.of(OLD), KEPT, plan.apply(null), plan.apply(empty));
-            check(UNKNOWN, List.of(OLD), 0, plan.apply(null), plan.apply(empty));
-            check(SAME, BOTH, 0, plan.apply(empty), plan.apply(empty));
+            check(UNRECOGNIZED, List.of(OLD), plan.apply(null), plan.apply(empty));
+            check(SAME, BOTH, plan.apply(empty), plan.apply(empty));
         }
-        check(SAME, BOTH, 0, plan.apply(null), plan.apply(null));
-    }
-
-    private static void checkNeverSame(Object old, Object changed) throws Exception {
-        assertEquals(DIFFERENT, compare(described(old), OLD, described(changed), NEW, KEPT));
-        assertEquals(DIFFERENT, compare(described(changed), NEW, described(old), OLD, KEPT));
-        assertEquals(UNKNOWN, compare(described(old), NEW, described(changed), NEW, KEPT));
-        check(UNKNOWN, List.of(NEW), 0, described(old), described(changed));
+        check(SAME, BOTH, plan.apply(null), plan.apply(null));
     }
 
     @Test
-    void nullDiffersFromAnEmptyOptionalOfAnotherRelease() throws Exception {
-        checkNeverSame(new Old.Patch(null, 1), new New.Patch(Optional.empty(), 1, 0));
-        checkNeverSame(new Old.Patch(Optional.empty(), 1), new New.Patch(null, 1, 0));
-        check(SAME, new Old.Patch(null, 1), new New.Patch(null, 1, 0));
-        check(
-                SAME,
-                BOTH,
-                0,
-                described(new Old.Patch(Optional.empty(), 1)),
-                described(new New.Patch(Optional.empty(), 1, 0)));
+    void nullIsNoRepeatOfAnEmptyOptionalOfAnotherRelease() throws Exception {
+        check(UNRECOGNIZED, new Old.Patch(null, 1), new New.Patch(Optional.empty(), 1, 0));
+        check(UNRECOGNIZED, new Old.Patch(Optional.empty(), 1), new New.Patch(null, 1, 0));
+        check(SAME, new Old.Patch(Optional.empty(), 1), new New.Patch(Optional.empty(), 1, 0));
     }
 
     @Test
     void aFieldThatReusesANameIsNotTheRenamedOne() throws Exception {
-        checkNeverSame(new Old.Offer(5), new New.Offer(5, 0));
-        check(SAME, new Old.Offer(5), new New.Offer(0, 5));
+        check(UNRECOGNIZED, List.of(NEW), described(new Old.Offer(5)), described(new New.Offer(5, 0)));
+        assertEquals(
+                UNRECOGNIZED,
+                compare(described(new Old.Offer(5)), OLD, described(new New.Offer(5, 0)), NEW, ProtocolVersion.NINTH));
+        assertEquals(
+                UNRECOGNIZED,
+                compare(described(new New.Offer(5, 0)), NEW, described(new Old.Offer(5)), OLD, ProtocolVersion.NINTH));
     }
 
     @Test
-    void aRemovedFieldCountsOnlyBetweenCallersThatHaveIt() throws Exception {
-        check(SAME, new Old.Pay(100, 3), new New.Pay(100));
-        check(DIFFERENT, new Old.Pay(100, 3), new New.Pay(101));
-        check(DIFFERENT, List.of(OLD), KEPT, described(new Old.Pay(100, 3)), described(new Old.Pay(100, 4)));
-    }
-
-    @Test
-    void anAddedFieldIsComparedWithItsDefault() throws Exception {
-        check(SAME, new Old.Tip(100), new New.Tip(100, 0, "EUR"));
+    void callersWithTheSameClassesAreComparedWhateverTheLeaderSkips() throws Exception {
+        check(DIFFERENT, new Old.Pay(100, 3), new Old.Pay(100, 4));
         check(SAME, new New.Tip(100, 5, "SEK"), new New.Tip(100, 5, "SEK"));
         check(DIFFERENT, new New.Tip(100, 5, "SEK"), new New.Tip(100, 6, "SEK"));
         check(DIFFERENT, new New.Tip(100, 5, "SEK"), new New.Tip(100, 0, "EUR"));
-        check(DIFFERENT, List.of(NEW), KEPT, described(new Old.Tip(100)), described(new New.Tip(100, 5, "EUR")));
     }
 
     @Test
     void anotherClassWithEqualFieldsIsDifferent() throws Exception {
-        check(DIFFERENT, BOTH, 0, described(new Old.Pay(100, 3)), described(new New.Refund(100, 3)));
-    }
-
-    @Test
-    void aJacksonMigrationIsApplied() throws Exception {
-        Old.Rename old = new Old.Rename("Ann Lee", 30, List.of("a", "b"), linked("x", "y"));
-
-        check(SAME, old, new New.SetName("Ann", "Lee", 30, List.of("a", "b"), linked("y", "x")));
-        check(
-                SAME,
-                new Old.Rename("Ann Lee", 30, colliding("Aa", "BB"), Map.of()),
-                new New.SetName("Ann", "Lee", 30, colliding("BB", "Aa"), Map.of()));
-        check(DIFFERENT, old, new New.SetName("Ann", "Lee", 30, List.of("b", "a"), linked("x", "y")));
-        check(DIFFERENT, old, new New.SetName("Ann", "Low", 30, List.of("a", "b"), linked("x", "y")));
+        check(DIFFERENT, BOTH, described(new Old.Pay(100, 3)), described(new New.Refund(100, 3)));
     }
 
     @Test
@@ -444,19 +407,14 @@ class FirstCommandTest {
         Function<List<String>, KeyedCommand> tours =
                 stops -> described(new Old.Tours(List.of(plan.apply(colliding("x", "y")), plan.apply(stops))));
 
-        check(DIFFERENT, List.of(OLD), KEPT, tours.apply(List.of("a", "b")), tours.apply(List.of("b", "a")));
+        check(DIFFERENT, List.of(OLD), tours.apply(List.of("a", "b")), tours.apply(List.of("b", "a")));
     }
 
     @Test
     void aFieldThatKryoWritesCountsEvenIfJacksonIgnoresIt() throws Exception {
         check(DIFFERENT, new Old.Login("ann", "one"), new Old.Login("ann", "two"));
-        check(DIFFERENT, new Old.Login("ann", "one"), new New.Login("ann", "two"));
+        check(UNRECOGNIZED, new Old.Login("ann", "one"), new New.Login("ann", "two"));
         check(SAME, new Old.Login("ann", "one"), new New.Login("ann", "one"));
-    }
-
-    @Test
-    void aRepeatIsRecognizedAfterAFormerNameIsRemoved() throws Exception {
-        check(SAME, new Old.Sent(5), new New.Sent(5));
     }
 
     static final class OptionalDependency {}
@@ -494,7 +452,7 @@ class FirstCommandTest {
     void valuesWithEqualTextsOrHashCodesAreDifferent() throws Exception {
         Function<Object, Object> plan = any -> new Old.Plan(List.of(), Set.of(), linked(), any);
 
-        check(DIFFERENT, plan.apply("FAST"), plan.apply(Old.Speed.FAST));
+        check(UNRECOGNIZED, plan.apply("FAST"), plan.apply(Old.Speed.FAST));
         check(DIFFERENT, plan.apply("1"), plan.apply(BigDecimal.ONE));
         check(DIFFERENT, plan.apply(0.0), plan.apply(Double.longBitsToDouble(0x4000000040000000L)));
     }
@@ -523,22 +481,23 @@ class FirstCommandTest {
     }
 
     @Test
-    void aCommandThatIsNotKeptIsNeverCalledDifferentBecauseOfAClassChange() throws Exception {
-        check(UNKNOWN, BOTH, 0, described(new Old.Pay(100, 3)), described(new New.Pay(100)));
-        check(DIFFERENT, BOTH, 0, described(new Old.Pay(100, 3)), described(new Old.Pay(100, 4)));
+    void someClassChangesMakeARepeatUnrecognizable() throws Exception {
+        check(UNRECOGNIZED, new Old.Pay(100, 3), new New.Pay(100));
+        check(UNRECOGNIZED, new Old.Tip(100), new New.Tip(100, 0, "EUR"));
+        check(UNRECOGNIZED, new Old.Sent(5), new New.Sent(5));
+        check(UNRECOGNIZED, new Old.Offer(5), new New.Offer(0, 5));
+        check(
+                UNRECOGNIZED,
+                new Old.Rename("Ann Lee", 30, List.of(), Map.of()),
+                new New.SetName("Ann", "Lee", 30, List.of(), Map.of()));
     }
 
     @Test
     void suppliedFingerprintsAloneDecide() throws Exception {
-        check(SAME, BOTH, KEPT, supplied(1, new Old.Pay(100, 3)), supplied(1, new New.Tip(5, 0, null)));
-        check(DIFFERENT, BOTH, KEPT, supplied(1, new Old.Pay(100, 3)), supplied(2, new Old.Pay(100, 3)));
-        check(SAME, BOTH, KEPT, supplied(1, new Old.Pay(100, 3)), described(new Old.Pay(100, 3)));
-        check(UNKNOWN, BOTH, KEPT, supplied(1, new Old.Pay(100, 3)), described(new Old.Pay(101, 3)));
-        assertEquals(
-                0,
-                FirstCommand.of(OLD.kryo, supplied(1, new Old.Tip(1)), new Old.Tip(1), KEPT)
-                        .bytes()
-                        .length);
+        check(SAME, BOTH, supplied(1, new Old.Pay(100, 3)), supplied(1, new New.Tip(5, 0, null)));
+        check(DIFFERENT, BOTH, supplied(1, new Old.Pay(100, 3)), supplied(2, new Old.Pay(100, 3)));
+        check(SAME, BOTH, supplied(1, new Old.Pay(100, 3)), described(new Old.Pay(100, 3)));
+        check(INCOMPARABLE, BOTH, supplied(1, new Old.Pay(100, 3)), described(new Old.Pay(101, 3)));
     }
 
     @Test
@@ -548,26 +507,24 @@ class FirstCommandTest {
 
         check(
                 SAME,
-                BOTH,
-                KEPT,
+                List.of(OLD),
                 keyedByFourthRelease(order(Old.Speed.FAST, "a")),
                 described(purchase(New.Pace.FAST, "a")));
         check(
-                DIFFERENT,
+                UNRECOGNIZED,
                 BOTH,
-                KEPT,
                 keyedByFourthRelease(order(Old.Speed.FAST, "a")),
                 described(purchase(New.Pace.FAST, "b")));
-        check(DIFFERENT, List.of(OLD), KEPT, plan.apply(List.of("a", "b")), plan.apply(List.of("b", "a")));
+        check(DIFFERENT, List.of(OLD), plan.apply(List.of("a", "b")), plan.apply(List.of("b", "a")));
     }
 
     @Test
     void keysOfTheFourthVersionAreComparedByTheirChecksum() {
-        FirstCommand first = FirstCommand.ofFingerprint(StructuralChecksum.ofCommand(new Old.Tip(1)));
+        FirstCommand first = new FirstCommand(StructuralChecksum.ofCommand(new Old.Tip(1)), null);
 
-        assertEquals(SAME, first.compare(OLD.kryo, described(new Old.Tip(1))));
-        assertEquals(SAME, first.compare(OLD.kryo, supplied(7, new Old.Tip(1))));
-        assertEquals(DIFFERENT_CHECKSUM, first.compare(OLD.kryo, described(new Old.Tip(2))));
+        assertEquals(SAME, first.compare(OLD.kryo, described(new Old.Tip(1)), Salt.NONE));
+        assertEquals(SAME, first.compare(OLD.kryo, supplied(7, new Old.Tip(1)), Salt.NONE));
+        assertEquals(UNRECOGNIZED, first.compare(OLD.kryo, described(new Old.Tip(2)), Salt.NONE));
     }
 
     /** Stored keys hold these numbers. */

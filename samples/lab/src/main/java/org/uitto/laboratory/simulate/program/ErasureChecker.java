@@ -34,6 +34,18 @@ final class ErasureChecker {
         }
     }
 
+    /** Requires that no repeat has got a result from before a committed erasure of one of its sources. That needs protocol version 9. */
+    void checkResult(TransactionCall call, Map<String, Long> erasedNanos) {
+        for (String entityId : call.sources()) {
+            long requested = requestedNanos.getOrDefault(entityId, -1L);
+            long erased = erasedNanos.getOrDefault(entityId, -1L);
+            require(
+                    call.firstResultNanos >= requested || erased < requested || call.lastAnsweredNanos <= erased,
+                    "A repeat has got an erased result",
+                    call);
+        }
+    }
+
     /** Requires that the erased events are gone, and that the others have kept their offsets. The log must not have been replaced. */
     void check(List<EventEnvelope<EntityEvent>> stream, HistoryChecker history) {
         for (EventEnvelope<EntityEvent> envelope : stream) {

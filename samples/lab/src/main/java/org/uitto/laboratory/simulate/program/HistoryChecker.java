@@ -297,7 +297,7 @@ final class HistoryChecker {
     private boolean isAllowed(Request request, Throwable failure) {
         Kind kind = request.action.kind();
         if (failure instanceof ReplicationException.IdempotencyKeyReused) {
-            return request.sharesKey;
+            return request.sharesKey || request.mayBeUnrecognized || (request.hasKey && mayBeErased(request));
         } else if (failure instanceof ReplicationException.AlreadyHandled) {
             return kind == Kind.DEFER;
         } else if (failure instanceof ReplicationException.OutboxFull) {
@@ -344,15 +344,19 @@ final class HistoryChecker {
                 && (stopped.contains(id) || mayHaveLostStop || deleted.contains(id) || erasedNanos.containsKey(id));
     }
 
-    /** Returns whether a restore or an erasure may have removed the events and the key of {@code request}. */
+    /** Returns whether a restore or an erasure may have removed the events and the stored reply of {@code request}. */
     private boolean mayBeGone(Request request) {
-        return request.mayBeUndone || request.sentNanos <= erasedNanos.getOrDefault(request.entityId, -1L);
+        return request.mayBeUndone || mayBeErased(request);
+    }
+
+    private boolean mayBeErased(Request request) {
+        return request.sentNanos <= erasedNanos.getOrDefault(request.entityId, -1L);
     }
 
     /** Returns whether an erasure or a recovery may have discarded the messages that {@code request} caused, or their events. */
     private boolean mayLackMessages(Request request) {
         return request.mayLoseMessages
-                || request.sentNanos <= erasedNanos.getOrDefault(request.entityId, -1L)
+                || mayBeErased(request)
                 || request.sentNanos <= erasedNanos.getOrDefault(request.action.peer(), -1L);
     }
 

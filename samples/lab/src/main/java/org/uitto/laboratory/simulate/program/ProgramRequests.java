@@ -143,6 +143,8 @@ final class ProgramRequests {
                 : release.fullCommand(request.action, replyTo);
         EntityRef<Command> entity = entity(sender, request.entityId);
         request.attemptCount++;
+        request.mayBeUnrecognized |=
+                !hasFingerprint(request.action) && first.has(Edit.REMOVE_IDS) != release.has(Edit.REMOVE_IDS);
         CompletionStage<StatusReply<View>> outcome = request.hasKey
                 ? withKey(entity, request.action).ask(command, TIMEOUT)
                 : request.action.kind() == Kind.GET && random.chance(0.3)
@@ -152,7 +154,7 @@ final class ProgramRequests {
         CompletableFuture<StatusReply<View>> result =
                 CompletionStageConverter.direct(outcome).toCompletableFuture();
 
-        var unused = result.whenComplete((reply, failure) -> world.after(0, () -> {
+        var _ = result.whenComplete((reply, failure) -> world.after(0, () -> {
             request.isAbandoned |= !sender.process().isAlive();
             onOutcome(sender, request, first, reply, failure);
         }));
@@ -165,8 +167,11 @@ final class ProgramRequests {
 
     private IdempotentRef<Command> withKey(EntityRef<Command> entity, Action action) {
         IdempotentRef<Command> keyed = entity.withIdempotencyKey("key-" + action.id());
-        boolean hasFingerprint = action.id() % 4 == 0 && !program.has(Operation.UPGRADE);
-        return hasFingerprint ? keyed.withFingerprint(action.toString()) : keyed;
+        return hasFingerprint(action) ? keyed.withFingerprint(action.toString()) : keyed;
+    }
+
+    private boolean hasFingerprint(Action action) {
+        return action.id() % 4 == 0 && !program.has(Operation.UPGRADE);
     }
 
     private void onOutcome(

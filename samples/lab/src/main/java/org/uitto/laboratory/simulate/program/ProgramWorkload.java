@@ -316,8 +316,6 @@ public final class ProgramWorkload implements Workload {
     public void onErased(String entityId, boolean isComplete) {
         if (!isComplete) {
             erasedNanos.put(entityId, world.nowNanos());
-            client.requests.forEach(
-                    request -> request.mayHaveLostKey |= request.hasKey && request.entityId.equals(entityId));
         }
     }
 
@@ -394,6 +392,11 @@ public final class ProgramWorkload implements Workload {
                     program, cluster, history, stream, records, erasedNanos, undoneNanos)::check);
             if (cluster.checksLogs()) {
                 erasures.check(stream, history);
+            }
+            if (cluster.checksLogs() && !program.has(Operation.UPGRADE)) {
+                transactions.calls.stream()
+                        .filter(call -> call.sentNanos > undoneNanos)
+                        .forEach(call -> erasures.checkResult(call, erasedNanos));
             }
         }
         unique.check(

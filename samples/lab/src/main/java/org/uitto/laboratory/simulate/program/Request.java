@@ -40,6 +40,9 @@ final class Request {
     /** Whether a different command was sent with the same key. */
     boolean sharesKey;
 
+    /** Whether the hashes of its attempts differ, because only some of their releases identify classes by ids. */
+    boolean mayBeUnrecognized;
+
     /** Whether a crash or a pause of its sender may explain a timeout. */
     boolean isAbandoned;
 
@@ -54,8 +57,6 @@ final class Request {
 
     /** Whether a restore or a recovery may have undone it. */
     boolean mayBeUndone;
-    /** Whether an erasure may have removed its key, so that a retry takes effect again after the first reply. */
-    boolean mayHaveLostKey;
 
     /** Whether a recovery may have undone only one side of its messages. */
     boolean mayLoseMessages;
@@ -90,7 +91,7 @@ final class Request {
 
     /** Returns the time by which its events in the current history were committed; {@link Long#MAX_VALUE} if that is unknown. */
     long committedByNanos() {
-        return mayBeUndone || mayHaveLostKey ? Long.MAX_VALUE : repliedNanos;
+        return mayBeUndone ? Long.MAX_VALUE : repliedNanos;
     }
 
     boolean isInProgress() {

@@ -1,8 +1,11 @@
 package org.uitto.laboratory.simulate.program;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ExceptionCauses;
 import org.uitto.laboratory.simulate.program.CartView.Row;
@@ -74,6 +77,13 @@ final class TransactionCall {
     int callCount;
 
     long endedNanos = Long.MAX_VALUE;
+    long firstResultNanos = Long.MAX_VALUE;
+
+    /** The start of the latest call that has got a result. */
+    long lastAnsweredNanos;
+
+    /** The names of its procedure in the releases that have called it. */
+    final Set<String> procedureNames = new HashSet<>();
 
     TransactionCall(long id, long sentNanos) {
         this.id = id;
@@ -82,6 +92,12 @@ final class TransactionCall {
 
     boolean isInProgress() {
         return results.size() + failures.size() < callCount;
+    }
+
+    /** Returns the carts whose erasure drops its stored result, apart from those in the rows of its query. */
+    List<String> sources() {
+        List<String> written = writes.stream().map(write -> write.entityId).toList();
+        return isRun ? Stream.concat(reads.stream(), written.stream()).toList() : List.of(written.getLast());
     }
 
     String form() {

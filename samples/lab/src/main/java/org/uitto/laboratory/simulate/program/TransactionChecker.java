@@ -3,6 +3,7 @@ package org.uitto.laboratory.simulate.program;
 import static org.uitto.laboratory.simulate.program.HistoryChecker.require;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -312,6 +313,10 @@ final class TransactionChecker {
             return call.isAborting || call.isDelayed;
         } else if (TransactionCall.isOutsideLog(failure)) {
             return call.mayBeOutsideLog;
+        } else if (failure instanceof ReplicationException.IdempotencyKeyReused) {
+            Collection<String> sources = call.query == null ? call.sources() : erasedNanos.keySet();
+            return call.hasKey
+                    && (call.procedureNames.size() > 1 || sources.stream().anyMatch(id -> mayBeErased(call, id)));
         } else if (failure instanceof ReplicationException.Refused refused) {
             return kinds.contains(Kind.REFUSE)
                     && kinds.indexOf(Kind.REFUSE) == Math.min(refused.step(), kinds.size() - 1);

@@ -61,6 +61,9 @@ final class TransactionRequests {
     private static final int MAX_CALLS = 3;
     private static final int MAX_NESTED_RUNS = 2;
 
+    /** They all use the same keys and fingerprints. */
+    private static final int OWNER_COUNT = 8;
+
     private static final Duration TIMEOUT_OF_DELAYED = Duration.ofMillis(200);
     private static final Duration DELAY = Duration.ofMillis(700);
 
@@ -139,7 +142,7 @@ final class TransactionRequests {
         if (!blocks || (mayFallBack ? fallbackCount++ : runCount++) >= MAX_RUNS_PER_CHECK) {
             TransactionCall call = blocks ? generate(sender, false, false) : generate(sender, isRun, isProcedure);
             call.isDelayed = call.hasKey
-                    && hasFences()
+                    && hasNinthVersion()
                     && cluster.setup().clients().contains(sender.process().id())
                     && delayRandom.chance(0.4);
             start(sender, call);
@@ -255,8 +258,8 @@ final class TransactionRequests {
         return call;
     }
 
-    /** They need protocol version 8. */
-    private boolean hasFences() {
+    /** Returns whether keys have had fences and owners from the start. */
+    private boolean hasNinthVersion() {
         return !program.has(Operation.UPGRADE);
     }
 
@@ -303,7 +306,13 @@ final class TransactionRequests {
         call.callCount++;
         call.isRefusedLast = false;
         Transactions used = call.id % 3 == 0 ? all.in(Sharing.LOG) : all; // The only log, so the model is the same.
-        return call.hasKey ? used.withIdempotencyKey("key-" + call.id, "transaction " + call.id) : used;
+        if (call.isProcedure) {
+            call.procedureNames.add(Release.of(sender.process().system()).procedureName());
+        }
+        long key = hasNinthVersion() ? call.id / OWNER_COUNT : call.id;
+        return call.hasKey
+                ? used.withIdempotencyKey("owner-" + call.id % OWNER_COUNT, "key-" + key, "transaction")
+                : used;
     }
 
     private void block(CompletableFuture<?> future, Duration limit) {
@@ -385,7 +394,7 @@ final class TransactionRequests {
             });
         }
         CompletableFuture<?> result = sent.toCompletableFuture().copy();
-        var unused = result.whenComplete((reply, failure) -> world.after(0, () -> onOutcome.accept(reply, failure)));
+        var _ = result.whenComplete((reply, failure) -> world.after(0, () -> onOutcome.accept(reply, failure)));
         world.node(sender.process().id())
                 .onDeath(() -> result.completeExceptionally(new TimeoutException("The sender has stopped")));
         if (call.hasKey && call.callCount == 1 && !call.isDelayed && random.chance(0.3)) {
@@ -482,8 +491,13 @@ final class TransactionRequests {
             EntityProcess caller, TransactionCall call, List<Replies> own) {
         int number = call.callCount;
         boolean isAlone = !call.isInProgress();
+        long startNanos = world.nowNanos();
         return (result, failure) -> {
-            call.isRefusedLast = isAlone && call.callCount == number + 1 && isRefusal(failure) && hasFences();
+            if (failure == null) {
+                call.firstResultNanos = Math.min(call.firstResultNanos, world.nowNanos());
+                call.lastAnsweredNanos = Math.max(call.lastAnsweredNanos, startNanos);
+            }
+            call.isRefusedLast = isAlone && call.callCount == number + 1 && isRefusal(failure) && hasNinthVersion();
             onOutcome(caller, call, own, result instanceof Pending<?> reply ? reply.get() : result, failure);
         };
     }

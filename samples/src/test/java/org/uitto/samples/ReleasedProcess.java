@@ -8,19 +8,20 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** A {@link PaymentNode} in a process of its own, which can have another release of Uitto. */
-final class PaymentProcess implements AutoCloseable {
+/** An application of one top-level class in a process of its own, which can have another release of Uitto. */
+final class ReleasedProcess implements AutoCloseable {
     private final Path output;
     private final Process process;
 
     /** Starts the process, with its classes and its output in a new folder below {@code parent}. */
-    PaymentProcess(Path parent, String classPath, String... arguments) throws IOException {
+    ReleasedProcess(Path parent, String classPath, Class<?> application, String... arguments) throws IOException {
         Path folder = Files.createTempDirectory(parent, "process");
-        for (Class<?> type : PaymentNode.class.getNestMembers()) {
+        for (Class<?> type : application.getNestMembers()) {
             String name = type.getName().replace('.', '/') + ".class";
             Files.createDirectories(folder.resolve(name).resolveSibling(""));
             try (InputStream code = Objects.requireNonNull(type.getResourceAsStream("/" + name))) {
@@ -32,7 +33,7 @@ final class PaymentProcess implements AutoCloseable {
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 classPath + File.pathSeparator + folder,
-                PaymentNode.class.getName()));
+                application.getName()));
         command.addAll(List.of(arguments));
         output = folder.resolve("output");
         process = new ProcessBuilder(command)
@@ -41,8 +42,12 @@ final class PaymentProcess implements AutoCloseable {
                 .start();
     }
 
+    void send(String line) throws IOException {
+        process.outputWriter().append(line).append('\n').flush();
+    }
+
     void awaitOutput(String expected) {
-        waitAtMost(PaymentNode.TIMEOUT).until(() -> Files.readString(output), text -> text.contains(expected));
+        waitAtMost(Duration.ofMinutes(1)).until(() -> Files.readString(output), text -> text.contains(expected));
     }
 
     /** Stops the node gracefully. */

@@ -30,14 +30,16 @@ class ScalaGuideTest {
     @Test
     @Tag("thorough")
     void runsWithScala2() throws Exception {
-        compileWithScala2(Jvm.OWN_CLASS_PATH);
-        run(Jvm.OWN_CLASS_PATH, Version.current());
+        compile("scala-compiler:2.13.18", "scala.tools.nsc.Main", Jvm.OWN_CLASS_PATH, "Enums2", source -> source);
+        run(Jvm.OWN_CLASS_PATH);
     }
 
     @Test
     @Tag("long")
-    void runsWithScala3OnItsBuildOfPekko() throws Exception {
-        String classPath = new Jvm(folder).withPekko("3", Version.current());
+    void runsWithScala3() throws Exception {
+        String classPath = Jvm.OWN_CLASS_PATH
+                + File.pathSeparator
+                + new Jvm(folder).resolve("org.scala-lang:scala3-library_3:3.3.7");
         String imports = blocks("scala").get(1).strip();
 
         compile(
@@ -46,11 +48,7 @@ class ScalaGuideTest {
                 classPath,
                 "Enums3",
                 source -> source.replaceFirst(SCALA_2_IMPORTS, imports));
-        run(classPath, Version.current());
-    }
-
-    private void compileWithScala2(String classPath) throws Exception {
-        compile("scala-compiler:2.13.18", "scala.tools.nsc.Main", classPath, "Enums2", source -> source);
+        run(classPath);
     }
 
     private void compile(String compiler, String main, String classPath, String enums, UnaryOperator<String> adapt)
@@ -66,8 +64,7 @@ class ScalaGuideTest {
         jvm.java(jvm.resolve("org.scala-lang:" + compiler), main, arguments);
     }
 
-    private void run(String classPath, String pekkoVersion) throws Exception {
-
+    private void run(String classPath) throws Exception {
         List<String> arguments = new ArrayList<>();
         try (LoopbackCluster ports = new LoopbackCluster(ConfigFactory.empty(), "a", "b", "c")) {
             List.of("a", "b", "c")
@@ -76,7 +73,7 @@ class ScalaGuideTest {
 
         String output = new Jvm(folder).java(classPath + File.pathSeparator + ".", "com.example.ThreeNodes", arguments);
 
-        assertTrue(output.contains("Passed on Pekko " + pekkoVersion), output);
+        assertTrue(output.contains("Passed on Pekko " + Version.current()), output);
     }
 
     private static List<String> blocks(String language) throws IOException {

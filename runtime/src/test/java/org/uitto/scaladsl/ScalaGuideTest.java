@@ -65,6 +65,7 @@ class ScalaGuideTest {
     }
 
     private void run(String classPath) throws Exception {
+        Files.createDirectories(folder.resolve("data"));
         List<String> arguments = new ArrayList<>();
         try (LoopbackCluster ports = new LoopbackCluster(ConfigFactory.empty(), "a", "b", "c")) {
             List.of("a", "b", "c")

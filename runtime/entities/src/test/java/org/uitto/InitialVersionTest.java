@@ -139,7 +139,7 @@ class InitialVersionTest {
         Restore.to(cluster.settingsOf("a", disk("restored")), BackupChain.endingWith(backup));
         restart("a", disk("restored"));
 
-        assertEquals(1, start("early", "a"));
+        assertEquals(3, start("early", "a"));
         assertEquals(3, start("first", "a"));
         assertEquals(3, start("late", "a"));
     }

@@ -3,6 +3,7 @@ package org.uitto.comparison;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.uitto.internal.testing.Waiting.waitAtMost;
 
+import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -55,7 +56,11 @@ class SagaOperationsTest {
     @BeforeEach
     void start() {
         system = ActorSystem.create(
-                Behaviors.empty(), "sagas", SagaProtocol.REGISTRATIONS.withFallback(OneNode.settings(folder, port)));
+                Behaviors.empty(),
+                "sagas",
+                ConfigFactory.parseString("uitto.entities.shared-log = none")
+                        .withFallback(SagaProtocol.REGISTRATIONS)
+                        .withFallback(OneNode.settings(folder, port)));
         region = ClusterSharding.get(system)
                 .init(Saga.entity(system, Variant.REMEMBERED, (id, text) -> trace.add(id + " " + text)));
     }

@@ -259,7 +259,7 @@ class ContinuousBackupCommandsTest {
         Files.createFile(location);
         assertPrints(
                 0,
-                "\"backups_expire\":null,\"reason\":\"It is not yet known when the data leaves the backups. That needs a new restore point with [entities-Account",
+                "\"backups_expire\":null,\"reason\":\"It is not yet known when the data leaves the backups. That needs a new restore point with [shared-main",
                 "erase",
                 "Account",
                 "ann",

@@ -282,7 +282,7 @@ class ExportCommandTest {
 
     @Test
     void survivesASplitAndTheLossOfALeaderButNotOfAMajority() throws IOException {
-        start(KRYO, "a", "b", "c");
+        start(KRYO + "uitto.entities.shared-log = none", "a", "b", "c");
         List<String> ids = ids(3_000);
         write(ids, "1".repeat(200));
 

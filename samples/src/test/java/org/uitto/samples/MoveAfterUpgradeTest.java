@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ import org.uitto.tools.commandline.ActorSystems;
 
 /**
  * Follows "Moving existing types into a shared log" in docs/reference/earlier-versions.md, with the data of the real
- * release 0.6, under load and through a kill.
+ * release 0.6, under load and through a kill. Also updates a cluster of 0.8 that has no shared log.
  */
 @Tag("long")
 @Timeout(900)
@@ -44,8 +45,6 @@ class MoveAfterUpgradeTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final int COUNT = 3_000;
     private static final String TYPE = TextEntity.KEY.name();
-
-    private final String released = ReleasedJar.pathOfSixth();
 
     private static CommandRun run(LocalCluster cluster, String command) {
         return CommandRun.of(Stream.concat(
@@ -95,8 +94,37 @@ class MoveAfterUpgradeTest {
         }
     }
 
+    /** The default of 0.8 is a group for each type. */
+    @Test
+    void aTypeStaysInItsGroupWhileTheDefaultChanges() throws IOException {
+        String released = ReleasedJar.path(8);
+        LocalCluster.Options options =
+                new LocalCluster.Options("uitto.proxy.give-up-after = 120 s", LocalCluster.Options.QUICK_START);
+        try (LocalCluster cluster = LocalCluster.create(SampleActor.ACCOUNTS, options)) {
+            for (String node : cluster.nodes()) {
+                Path file = cluster.configOf(node);
+                Files.writeString(file, Files.readString(file).replaceAll("(?m)^uitto.entities.shared-log.*", ""));
+                cluster.runFrom(node, released);
+            }
+            cluster.startAll();
+            ActorSystem<Void> client =
+                    ActorSystems.startClient(ConfigFactory.parseString("uitto.proxy.give-up-after = 120 s")
+                            .withFallback(ActorSystems.load(cluster.clientConfig())));
+            try {
+                restartEach(cluster, () -> deposit(client));
+
+                assertEquals(35, deposit(client));
+                String groups = run(cluster, "groups").out();
+                assertTrue(groups.contains("entities-Account") && !groups.contains("shared-main"), groups);
+            } finally {
+                ActorSystems.stop(client);
+            }
+        }
+    }
+
     @Test
     void theTypesOfTheLastReleaseMoveInAndOut() throws IOException {
+        String released = ReleasedJar.pathOfSixth();
         LocalCluster.Options options = new LocalCluster.Options(
                 "uitto { events.keep = all, proxy.give-up-after = 120 s }", LocalCluster.Options.QUICK_START);
         try (LocalCluster cluster = LocalCluster.create(List.of(SampleActor.LEAVES, SampleActor.ACCOUNTS), options)) {

@@ -39,7 +39,7 @@ class DiskStoreRestoreTest {
                 Behaviors.empty(),
                 "bank",
                 ConfigFactory.parseString("""
-                        uitto.entities { store = disk, groups = 1 }
+                        uitto.entities { store = disk, shared-log = none }
                         uitto.backup { %s = "%s", interval = 200 ms }
                         """.formatted(setting, folder.resolve("backups")))
                         .withFallback(OneNode.patientSettings(folder.resolve(data), port)));

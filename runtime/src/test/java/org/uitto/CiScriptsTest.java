@@ -8,10 +8,8 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -19,39 +17,37 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.internal.testing.Programs;
 
-/**
- * Runs the scripts of {@code .ci} in a small repository, with a stand-in for Maven and without installing anything.
- * Bash takes the start of its clock from the variable {@code SECONDS}, which brings a deadline near.
- */
+/** Runs the scripts of {@code .ci} in a small folder, with a stand-in for Maven and without installing anything. */
+@Tag("thorough")
 class CiScriptsTest {
-    private static final List<String> REQUIRED =
-            List.of("ReleasedApiTest", "ReleasedDataTest", "MixedVersionsTest", "RaftSimulationTest");
-
-    /** Logs each class with its commit, and passes it unless a variable names it. It fails its tests when stopped. */
+    /** Has two classes. It logs each one that it runs, and passes it unless a variable names its step and its name. */
     private static final String MAVEN = """
             #!/usr/bin/env bash
-            classes=a.QuickTest
+            step= excluded=/dev/null offset=
             for argument; do
               case $argument in
-                -Dsurefire.includesFile=*) classes=$(sed 's|[.]java$||; s|/|.|g' "${argument#*=}") ;;
-                -Duitto.test.commit=*) seeds=${argument#*=} ;;
+                -Dsurefire.reportNameSuffix=*) step=${argument#*=} ;;
+                -Dsurefire.excludesFile=*) excluded=${argument#*=} ;;
+                -Duitto.test.seed-offset=*) offset=${argument#*=} ;;
+                -Plint,release) [[ lint != $FAILING ]] || exit 1 ;;
               esac
             done
+            [ -n "$step" ] || exit 0
             report() {
               mkdir -p m/target/surefire-reports
               printf '<?xml?>\\n<testsuite time="1" tests="1" errors="%s">\\n%s\\n</testsuite>\\n' "$1" "$2" \\
-                > "m/target/surefire-reports/TEST-$class.xml"
+                > "m/target/surefire-reports/TEST-a.$class-$step.xml"
               echo "[INFO] Tests run: 1, Failures: 0, Errors: $1, Skipped: 0"
             }
-            trap 'report 1 ""; exit 1' TERM
             sleep 0.05 # A report must be newer than the start.
-            for class in $classes; do
-              echo "[INFO] Running $class"
-              echo "$class $seeds" >> "$CALLS"
-              case $class in
+            for class in FirstTest SecondTest; do
+              ! grep -q -x "a/$class.java" "$excluded" || continue
+              echo "$step $class $offset" >> "$CALLS"
+              case "$step $class" in
                 $SILENT) ;;
-                $SLOW) sleep 600 & wait ;;
-                $FAILING) report 1 '    <error message="The run of seed 237607550 failed"/>' ;;
+                $SLOW) sleep 600 ;;
+                $FAILING) report 1 "" ;;
+                $SKIPPED) report 0 '    <skipped message="No browser"/>' ;;
                 *) report 0 "" ;;
               esac
             done
@@ -69,7 +65,7 @@ class CiScriptsTest {
 
     @BeforeEach
     void createRepository() throws Exception {
-        Programs.assumeLinuxWith("bash", "git", "awk", "timeout");
+        Programs.assumeLinuxWith("bash", "awk", "timeout");
         try (Stream<Path> scripts = Files.list(Path.of("../.ci"))) {
             for (Path script : scripts.toList()) {
                 write("repo/.ci/" + script.getFileName(), Files.readString(script));
@@ -78,44 +74,15 @@ class CiScriptsTest {
         write(
                 "repo/.ci/install.sh",
                 "install_build_tools() { :; }; install_programs() { NODE_PATH=; }; install_long_programs() { :; }");
-        write("repo/.ci/failures", "");
+        write("repo/.ci/releases", "");
+        write("repo/runtime/src/test/resources/org/uitto/mutation/mutations.txt", "## A1 a bug\n## B2 B3b another\n");
         write("bin/mvn", MAVEN);
-        for (String name : REQUIRED) {
-            addClass(name, "thorough", "");
-        }
-        addClass("FirstLongTest", "long", "");
-        addClass("SecondLongTest", "long", "");
-        run(Map.of(), "git init -q");
-        commit();
     }
 
     private void write(String path, String text) throws IOException {
         Path file = folder.resolve(path);
         Files.createDirectories(file.resolveSibling(""));
         assertTrue(Files.writeString(file, text).toFile().setExecutable(true));
-    }
-
-    private void addClass(String name, String tag, String body) throws IOException {
-        write("repo/m/src/test/java/a/" + name + ".java", "@Tag(\"%s\")\nclass %s {%s}\n".formatted(tag, name, body));
-    }
-
-    /** Adds 40 classes, whose recorded times exceed the limit of {@code .ci/run}. */
-    private void addThoroughClasses() throws IOException {
-        for (int number : IntStream.range(0, 40).toArray()) {
-            addClass("Class" + number + "Test", "thorough", "");
-            Files.writeString(
-                    folder.resolve("repo/.ci/class-times"),
-                    "200\ta.Class" + number + "Test\n",
-                    StandardOpenOption.APPEND);
-        }
-    }
-
-    private String commit() throws Exception {
-        String command =
-                "git add -A && git -c user.name=a -c user.email=a@example.org commit -q --allow-empty -m change";
-        return run(Map.of(), command + " && git rev-parse --short=12 HEAD")
-                .output
-                .strip();
     }
 
     private Result run(Map<String, String> variables, String command) throws Exception {
@@ -126,7 +93,6 @@ class CiScriptsTest {
                 .redirectErrorStream(true)
                 .redirectOutput(output);
         Map<String, String> environment = builder.environment();
-        environment.keySet().removeIf(name -> name.startsWith("GIT_") || name.equals("UITTO_BASE"));
         environment.put("PATH", folder.resolve("bin") + File.pathSeparator + System.getenv("PATH"));
         environment.put("CALLS", folder.resolve("calls").toString());
         List.of("HOME", "XDG_CACHE_HOME", "TMPDIR").forEach(name -> environment.put(name, folder.toString()));
@@ -140,97 +106,52 @@ class CiScriptsTest {
         }
     }
 
-    private List<String> lines(String path) throws IOException {
-        return Files.readAllLines(folder.resolve(path));
+    private List<String> calls() throws IOException {
+        return Files.readAllLines(folder.resolve("calls")).stream()
+                .map(String::strip)
+                .toList();
     }
 
     @Test
-    void aRunWithoutTestsFails() throws Exception {
-        run(Map.of("SILENT", "*"), ".ci/run quick").assertExit(1, "Maven has reported no test");
-    }
+    void aRunAlwaysHasTheSameTestsAndEndsWithTheSummary() throws Exception {
+        Result result = run(Map.of(), ".ci/run");
 
-    @Tag("thorough")
-    @Test
-    void aRunContinuesWhileTimeIsLeftAndEndsWithTheSummary() throws Exception {
-        addThoroughClasses();
-
-        Result result = run(Map.of(), ".ci/run quick thorough");
-
-        result.assertExit(0, "44 of 44 thorough classes have run");
-        assertEquals(45, lines("calls").size());
+        assertEquals(0, result.exitCode, result.output);
+        assertEquals(
+                List.of("quick FirstTest", "quick SecondTest", "acceptance FirstTest", "acceptance SecondTest"),
+                calls());
         assertTrue(result.output.endsWith("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0\n"), result.output);
     }
 
-    @Tag("thorough")
     @Test
-    void aRunFailsIfOneClassFailsOrHasNoResult() throws Exception {
-        addThoroughClasses();
-
-        run(Map.of("SILENT", "a.Class7Test"), ".ci/run thorough").assertExit(1, "these classes: a.Class7Test");
-        run(Map.of("FAILING", "a.Class7Test"), ".ci/run thorough").assertExit(1, "To repeat a.Class7Test");
+    void aRunFailsForAFailureASkipAnEmptyStepOrATimeout() throws Exception {
+        run(Map.of("FAILING", "acceptance Second*"), ".ci/run").assertExit(1, "To repeat a.SecondTest");
+        run(Map.of("FAILING", "lint"), ".ci/run").assertExit(1, "Static analysis has failed");
+        run(Map.of("SKIPPED", "quick First*"), ".ci/run").assertExit(1, "not in .ci/expected-skips");
+        run(Map.of("SILENT", "acceptance *"), ".ci/run").assertExit(1, "Maven has reported no test");
+        run(Map.of("SLOW", "quick Second*", "UITTO_STEP_LIMIT", "2s"), ".ci/run")
+                .assertExit(1, "The time limit of 2s");
     }
 
     @Test
-    void aRunOfAllClassesFailsIfOneFails() throws Exception {
-        Result result = run(Map.of("FAILING", "*"), ".ci/run all thorough");
+    void allContinuesWithTheSameSeedsWhereItWasStoppedAndStartsAgainAfterAPass() throws Exception {
+        run(Map.of("SLOW", "long Second*", "FAILING", "mutantsB First*", "UITTO_STEP_LIMIT", "5s"), ".ci/all")
+                .assertExit(1, "Run .ci/all again");
+        List<String> first = calls();
+        String offset = first.getFirst().substring("pools FirstTest ".length());
 
-        result.assertExit(1, "To repeat a.QuickTest");
-        assertTrue(result.output.contains("-Dmaven.test.failure.ignore"), "It must not skip the later modules");
+        run(Map.of(), ".ci/all").assertExit(0, "All steps have passed");
+        assertEquals(List.of("long SecondTest " + offset, "mutantsB FirstTest", "mutantsB SecondTest"), calls());
+
+        run(Map.of(), ".ci/all").assertExit(0, "All steps have passed");
+        assertEquals(first.size(), calls().size());
+        assertFalse(calls().contains(first.getFirst()), "The seeds must be new");
     }
 
-    @Tag("thorough")
-    @Test
-    void aRunPassesIfItsDeadlineStopsAClass() throws Exception {
-        addClass("SlowTest", "thorough", "");
-        write("repo/.ci/class-times", "1\ta.SlowTest\n");
-
-        Result result = run(Map.of("SLOW", "a.SlowTest"), "SECONDS=1665 .ci/run thorough");
-
-        result.assertExit(0, "did not start: a.SlowTest");
-        assertFalse(result.output.contains("Errors: 1"), result.output);
-    }
-
-    @Tag("thorough")
-    @Test
-    void aSearchFailsIfNoClassFinishes() throws Exception {
-        run(Map.of("SILENT", "*"), ".ci/long 1").assertExit(1, "0 of 2 long classes");
-        run(Map.of("SLOW", "*"), "SECONDS=27 .ci/long 1").assertExit(1, "No class has finished");
-    }
-
-    @Tag("thorough")
-    @Test
-    void aSearchFailsForAStoppedClassOnlyIfItIsOverdue() throws Exception {
-        Map<String, String> slow = Map.of("SLOW", "a.SecondLongTest");
-        run(slow, "SECONDS=20 .ci/long 1").assertExit(0, "The time limit stopped a.SecondLongTest");
-
-        write("uitto-long-record", "a.SecondLongTest\t-100\t1\n"); // This time makes it overdue at once.
-        run(slow, "SECONDS=20 .ci/long 1").assertExit(1, "a.SecondLongTest hangs");
-    }
-
-    @Tag("thorough")
-    @Test
-    void aFailedSeedIsReplayedFirstUntilATestHasIt() throws Exception {
-        String failed = commit();
-        run(Map.of("FAILING", "a.SecondLongTest"), ".ci/long 5").assertExit(1, "To repeat a.SecondLongTest");
-        List<String> recorded = List.of("a.SecondLongTest " + failed + " 237607550");
-        assertEquals(recorded, lines("repo/.ci/failures"));
-
-        String fixed = commit();
-        run(Map.of(), ".ci/long 5").assertExit(0, "until a test runs its seed 237607550");
-        assertEquals(List.of("a.SecondLongTest " + failed, "a.FirstLongTest " + fixed), lines("calls"));
-        assertEquals(recorded, lines("repo/.ci/failures"));
-
-        addClass("SeedTest", "thorough", "long seed = 237_607_550;");
-        commit();
-        run(Map.of(), ".ci/long 5").assertExit(0, "was removed from .ci/failures");
-        assertEquals(List.of(), lines("repo/.ci/failures"));
-    }
-
-    @Tag("thorough")
     @Test
     void theMutantsFailUnlessTheirTestPasses() throws Exception {
-        run(Map.of(), ".ci/mutants C1 D2").assertExit(0, "-Duitto.mutations=C1,D2");
-        run(Map.of("FAILING", "*.MutationGateTest"), ".ci/mutants").assertExit(1, "-Duitto.mutations=all");
-        run(Map.of("SILENT", "*"), ".ci/mutants").assertExit(1, "Maven has reported no test");
+        run(Map.of(), ".ci/mutants C1 D2").assertExit(0, "The step mutants");
+        run(Map.of("FAILING", "*"), ".ci/mutants C1 D2").assertExit(1, "-Duitto.mutations=C1,D2");
+        run(Map.of("SILENT", "*"), ".ci/mutants").assertExit(1, "-Duitto.mutations=all");
     }
 }

@@ -49,7 +49,7 @@ class RaftSimulationTest {
 
     @Tag("thorough")
     @Test
-    void invariantsHoldUnderTheSeedsOfTheCommit() throws Exception {
+    void invariantsHoldUnderFurtherSeeds() throws Exception {
         assertEquals(NEW_SEEDS, search(Seeds.at(Seeds.FIXED + 1), NEW_SEEDS).seedCount());
     }
 

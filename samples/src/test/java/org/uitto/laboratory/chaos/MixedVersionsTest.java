@@ -3,7 +3,6 @@ package org.uitto.laboratory.chaos;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.uitto.internal.testing.Seeds;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.NodeHostPlacement;
 import org.uitto.samples.Main;
@@ -32,8 +30,7 @@ import org.uitto.samples.TestJvm;
 
 /**
  * A rolling update from a released version to this one, and a rolling downgrade, under load. In the mixed clusters each
- * version leads, sends its snapshot to an empty node of the other version, and is killed. A commit tests the last
- * release, and one older release that its hash selects.
+ * version leads, sends its snapshot to an empty node of the other version, and is killed.
  *
  * <p>A long test starts about fifty JVMs one after another, so its duration depends on the machine. Failures are detected by
  * the time limit of each step instead, see {@link MixedCluster#await}.
@@ -56,7 +53,7 @@ class MixedVersionsTest {
     @Tag("long")
     @Test
     void survivesARollingUpdateAndDowngrade() throws Exception {
-        run(inTurn(1), mix -> {
+        run(ReleasedJar.path(1), mix -> {
             mix.updateAndRollBackTwoNodes();
             mix.cluster.load.stop();
             long counted = mix.cluster.check();
@@ -70,7 +67,7 @@ class MixedVersionsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aClusterOfTheSecondReleaseCanBeRolledBackUntilUpgrade(boolean hasAgreedOnSecond) throws Exception {
-        rollBackAndUpgrade(inTurn(2), hasAgreedOnSecond);
+        rollBackAndUpgrade(ReleasedJar.path(2), hasAgreedOnSecond);
     }
 
     /** The groups are at the protocol version of their release. The other tests cover the earlier versions. */
@@ -78,7 +75,7 @@ class MixedVersionsTest {
     @ParameterizedTest
     @MethodSource("releasesFromTheThird")
     void aClusterOfAnOlderReleaseCanBeRolledBackUntilUpgrade(int release) throws Exception {
-        rollBackAndUpgrade(inTurn(release), true);
+        rollBackAndUpgrade(ReleasedJar.path(release), true);
     }
 
     static IntStream releasesFromTheThird() {
@@ -97,22 +94,15 @@ class MixedVersionsTest {
         updateWithCanary(ReleasedJar.path(ReleasedJar.LAST));
     }
 
-    @Tag("thorough")
+    @Tag("long")
     @ParameterizedTest
-    @MethodSource("olderReleasesInTurn")
+    @MethodSource("olderReleases")
     void anOlderReleaseIsUpdatedNodeByNodeUnderLoad(int release) throws Exception {
         updateWithCanary(ReleasedJar.path(release));
     }
 
-    static IntStream olderReleasesInTurn() {
-        return IntStream.range(1, ReleasedJar.LAST).filter(release -> Seeds.isTurnOf(release, ReleasedJar.LAST - 1));
-    }
-
-    /** Returns the jar of an older release, or skips the test if the commit selects another. */
-    private static String inTurn(int release) {
-        assumeTrue(
-                olderReleasesInTurn().anyMatch(selected -> selected == release), "This commit tests another release");
-        return ReleasedJar.path(release);
+    static IntStream olderReleases() {
+        return IntStream.range(1, ReleasedJar.LAST);
     }
 
     /** The usual update, with a canary that is rolled back once. It takes a fraction of the time of the other tests. */

@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.uitto.internal.testing.Seeds;
 
-/** A search over the fixed seeds and those of the commit, which must also make certain random choices. */
+/** A search over the fixed seeds and the shifted ones, which must also make certain random choices. */
 public final class SeedSearch {
     /** New seeds may miss a rare choice, so a search can become this many times as long. */
     private static final int MAX_EXTENSION = 5;

@@ -263,6 +263,29 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- For config/node-a.conf and the like: a node does not create a relative data directory. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.2.0</version>
+        <executions>
+          <execution>
+            <id>data-directories</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <mkdir dir="../data/a"/>
+                <mkdir dir="../data/b"/>
+                <mkdir dir="../data/c"/>
+                <mkdir dir="../data/d"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- Must follow the shade plugin: the profile demo runs its jar in the same phase. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>

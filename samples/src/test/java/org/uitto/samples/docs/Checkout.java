@@ -82,12 +82,11 @@ final class Checkout implements AutoCloseable {
         createDataDirectories();
     }
 
-    /** Creates those of the repository's empty data directories that are missing. */
+    /** Creates the data directories of the example nodes, as the build does. */
     void createDataDirectories() {
-        try (Stream<Path> shipped = Files.list(Path.of("../data"))) {
-            for (Path directory : shipped.filter(each -> Files.exists(each.resolve(".gitkeep")))
-                    .toList()) {
-                Files.createDirectories(folder.resolve("data").resolve(directory.getFileName()));
+        try {
+            for (String node : List.of("a", "b", "c", "d")) {
+                Files.createDirectories(folder.resolve("data").resolve(node));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -1,5 +1,6 @@
 package org.uitto.entity;
 
+import org.uitto.replicated.internal.part.TransactionScope;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -68,6 +69,7 @@ public final class EntityErasure {
      */
     public CompletionStage<Done> erase(EntityTypeKey<?> typeKey, String entityId, Duration timeout) {
         ShardingEnvelope.checkId(entityId);
+        TransactionScope.requireNoForeignTransaction(typeKey.name());
         if (ClusterSharding.isInTransaction()) {
             throw new IllegalStateException(
                     "An erasure in " + typeKey.name()

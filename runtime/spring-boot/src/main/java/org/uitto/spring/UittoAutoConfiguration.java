@@ -73,6 +73,14 @@ public final class UittoAutoConfiguration {
         return new NodeAvailability(node.system().classicSystem());
     }
 
+    @ConditionalOnClass(name = "org.springframework.transaction.TransactionManager")
+    static class Databases {
+        @Bean
+        static SpringTransactions uittoSpringTransactions() {
+            return new SpringTransactions();
+        }
+    }
+
     @ConditionalOnClass(MeterBinder.class)
     static class Metrics {
         @Bean

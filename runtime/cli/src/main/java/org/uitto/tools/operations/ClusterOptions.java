@@ -1,5 +1,9 @@
 package org.uitto.tools.operations;
 
+import java.util.List;
+import java.util.Collections;
+import org.uitto.tools.commandline.SettingsRefused;
+import org.uitto.node.internal.Remoting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,6 +26,8 @@ import picocli.CommandLine.Spec;
 
 /** The options that all operator commands share: which cluster to contact, and the timeout for a node's reply. */
 final class ClusterOptions {
+    private static final Duration ADMISSION_TIMEOUT = Duration.ofSeconds(2);
+
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec = CommandSpec.create();
 
@@ -67,10 +73,22 @@ final class ClusterOptions {
         timeout();
         ActorSystem<Void> system = ActorSystems.startClient(EnvironmentSettings.ofClient(spec, config));
         try {
-            return task.apply(system);
+            // Otherwise the task would report nodes that do not reply. If they are too slow for this, it still sends them nothing.
+            Remoting remoting = Raft.get(system).environment().remoting();
+            remoting.awaitAdmission(Collections.min(List.of(timeout(), ADMISSION_TIMEOUT)));
+            requireAdmitted(remoting);
+            T result = task.apply(system);
+            requireAdmitted(remoting);
+            return result;
         } finally {
             ActorSystems.stopClient(system);
         }
+    }
+
+    private static void requireAdmitted(Remoting remoting) {
+        remoting.refusal().ifPresent(reason -> {
+            throw new SettingsRefused(reason);
+        });
     }
 
     /** Like {@link #withSystem}, for a task on an entity type. If the cluster has no such type, passes the message to {@code ifMissing} instead. */

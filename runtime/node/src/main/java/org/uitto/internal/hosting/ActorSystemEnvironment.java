@@ -90,7 +90,7 @@ public final class ActorSystemEnvironment implements NodeEnvironment {
                     OperatorGateway.create(), OperatorGateway.NAME, DispatcherSelector.blocking()));
         }
         this.disk = SnapshotDisk.of(system);
-        this.remoting = new ArteryRemoting(system);
+        this.remoting = NamedClusterRemoting.of(system, settings, new ArteryRemoting(system));
         this.pluginWatcher = new PluginWatcher(system, criticalActors);
         this.clusterLog = new ClusterEventLog(system, settings.raft().electionTimeoutMax());
     }

@@ -88,10 +88,15 @@ final class RemoteReplicas implements ReplicaLocator {
 
     @Override
     public String diagnosis() {
-        return lookup.flatMap(types -> types.whyWaiting(group))
+        return environment.remoting().refusal().or(() -> lookup.flatMap(types -> types.whyWaiting(group)))
                 .map(reason -> ". " + reason)
                 .or(() -> reachability.map(probe -> probe.report(contacts.all())))
                 .orElse("");
+    }
+
+    @Override
+    public Optional<String> refusal() {
+        return environment.remoting().isRefusedEverywhere() ? environment.remoting().refusal() : Optional.empty();
     }
 
     @Override

@@ -1,5 +1,7 @@
 package org.uitto.node.internal;
 
+import java.time.Duration;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -17,4 +19,17 @@ public interface Remoting {
 
     /** Returns the IP addresses of {@code host}; none if it is unknown. May block. */
     Stream<String> addressesOf(String host);
+
+    /** Returns why this client is refused, if the nodes that have replied all belong to another cluster than the one that it names. */
+    default Optional<String> refusal() {
+        return Optional.empty();
+    }
+
+    /** Returns whether every contact point has replied, with a {@link #refusal}. */
+    default boolean isRefusedEverywhere() {
+        return false;
+    }
+
+    /** Blocks until this client is known to be admitted or refused, or the timeout has passed. */
+    default void awaitAdmission(Duration timeout) {}
 }

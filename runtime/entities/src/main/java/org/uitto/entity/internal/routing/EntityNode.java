@@ -106,6 +106,11 @@ public class EntityNode {
                 AskPattern.<Object, LocalToken>ask(ref(group), GetLocalToken::new, timeout, system.scheduler()));
     }
 
+    /** Returns whether this is a client whose contact points all belong to another cluster. */
+    boolean isRefusedEverywhere() {
+        return raft.get().environment().remoting().isRefusedEverywhere();
+    }
+
     public EventPageSource eventPages(String group) {
         return raft.get().eventPages(group);
     }

@@ -294,7 +294,9 @@ public final class EntityTypeRouter {
             firstQuery = null; // First, so that new callers start a new query.
         }
         query.completeExceptionally(reason);
-        if (router.fail(reason)) {
+        if (node.isRefusedEverywhere()) {
+            router.failAll(reason);
+        } else if (router.fail(reason)) {
             node.schedule(RETRY_DELAY, this::startQuery);
         }
     }

@@ -466,6 +466,7 @@ public final class Proxy extends AbstractBehavior<Object> {
     private Behavior<Object> onTick() {
         ticking = false;
         long now = now();
+        setup.locator().refusal().ifPresent(this::rejectAll);
         moved.takeTimedOut(settings.giveUpAfter()).forEach(failures::failMoved);
         commands.takeTimedOut(now).forEach(failures::failTimedOut);
         throttle.check(commands.waitingCount() > 0);
@@ -486,6 +487,12 @@ public final class Proxy extends AbstractBehavior<Object> {
         checkDrain();
         scheduleTick();
         return this;
+    }
+
+    private void rejectAll(String reason) {
+        commands.takeUnanswered().forEach(command -> command.replyHandler().failed(new ReplicationException.Rejected(reason)));
+        reads.takeAll().forEach(read -> read.replyHandler().failed(new ReplicationException.Rejected(reason)));
+        leaders.searchIfDue(now()); // Another node may have taken the address.
     }
 
     private Behavior<Object> onRefreshMembers() {

@@ -39,6 +39,11 @@ public interface ReplicaLocator {
         return "";
     }
 
+    /** Returns why all of the {@link #contacts} refuse this process, which has then sent them nothing; empty if they do not. */
+    default Optional<String> refusal() {
+        return Optional.empty();
+    }
+
     /** Returns a reference to the replica at an address that a node has reported. The replica need not exist. */
     ActorRef<ReplicaInput> at(String contact);
 

@@ -67,7 +67,8 @@ class SpringTransactionsTest {
     record Open(String id) implements Procedure<Boolean> {
         @Override
         public Boolean run(Transaction tx) {
-            return tx.create(KEY, id, FULL);
+            tx.create(KEY, id, FULL);
+            return true;
         }
     }
 
@@ -168,7 +169,7 @@ class SpringTransactionsTest {
         assertRefused(() -> transactions.blocking().call(new Open("ben")));
         assertRefused(() -> transactions.run(tx -> tx.create(KEY, "ben", FULL)));
         assertRefused(() -> transactions.runAsync(Runnable::run, tx -> tx.create(KEY, "ben", FULL)));
-        assertRefused(() -> transactions.submit(writes -> writes.ask(counter, replyTo -> new Add(1, replyTo))));
+        assertRefused(() -> transactions.submit(writes -> writes.create(KEY, "ben", FULL)));
         assertRefused(() -> counter.tell(new Add(1, system.ignoreRef())));
         assertRefused(() -> counter.withIdempotencyKey("key").tell(new Add(1, system.ignoreRef())));
         assertRefused(() -> counter.delete(TIMEOUT));

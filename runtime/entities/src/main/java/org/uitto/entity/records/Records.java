@@ -1,5 +1,6 @@
 package org.uitto.entity.records;
 
+import org.uitto.replicated.internal.part.TransactionScope;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
@@ -225,6 +226,7 @@ public final class Records<T> {
     }
 
     private void requireNoTransaction() {
+        TransactionScope.requireNoForeignTransaction(typeKey.name());
         if (ClusterSharding.isInTransaction()) {
             throw new IllegalStateException(
                     "A write to the records of " + typeKey.name()

@@ -138,6 +138,11 @@ public final class Transactions {
         }
     }
 
+    private static void requireWritable() {
+        requireNotNested();
+        TransactionScope.requireNoForeignTransaction("a shared log");
+    }
+
     private static void requireNoReplicaThread() {
         if (StateMachineContext.isOnReplicaThread()) {
             throw new IllegalStateException(
@@ -175,7 +180,7 @@ public final class Transactions {
      * @throws InvalidArgumentException for a lambda, an anonymous class or a field that is not serializable
      */
     public <R> CompletionStage<R> call(Procedure<R> procedure) {
-        requireNotNested();
+        requireWritable();
         return new ProcedureCaller<>(client, keyFor(procedure), timeout, procedure, null).start();
     }
 
@@ -206,7 +211,7 @@ public final class Transactions {
      * @return the reply of the write that the function has returned
      */
     public <Reply> CompletionStage<Reply> submit(Function<Writes, Pending<Reply>> function) {
-        requireNotNested();
+        requireWritable();
         TransactionKey own = keyFor("submit");
         CompletableFuture<Reply> result = new CompletableFuture<>();
         Submission<Reply> submission = new Submission<>(client, own, timeout, function, result);
@@ -225,14 +230,14 @@ public final class Transactions {
      * @throws org.uitto.replicated.ReplicationException.Conflict if that happens until the timeout
      */
     public <R> R run(Function<Transaction, R> function) {
-        requireNotNested();
+        requireWritable();
         requireNoReplicaThread();
         return new TransactionRun<>(client, keyFor("run"), timeout, WriteSteps.Purpose.CLOSURE, function).run();
     }
 
     /** Calls {@link #run} on a thread of {@code executor}, which it blocks. */
     public <R> CompletionStage<R> runAsync(Executor executor, Function<Transaction, R> function) {
-        requireNotNested();
+        requireWritable();
         CompletableFuture<R> result = new CompletableFuture<>();
         executor.execute(() -> {
             try {

@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.proxy;
 
+import java.util.stream.Stream;
 import com.typesafe.config.Config;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -125,6 +126,8 @@ public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<Mes
             } else if (!expectsReply(message)) {
                 others.enqueue(receiver, envelope);
                 return;
+            } else if (refusesForeignTransaction(receiver, message)) {
+                return;
             }
             Optional<Call> call =
                     traceStarter.begin(ReplyTargets.unwrap(command(message)), message instanceof ReadOnlyRequest);
@@ -144,6 +147,17 @@ public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<Mes
                     call.isEmpty()
                             ? envelope
                             : envelope.copy(new TracedCommand(message, call.get()), envelope.sender()));
+        }
+
+        /** Entities are checked where their commands are created, because their groups also get Uitto's own, such as for counts. */
+        private boolean refusesForeignTransaction(ActorRef receiver, Object message) {
+            Optional<String> refusal = TransactionScope.foreignRefusal("a replicated actor");
+            if (refusal.isEmpty() || message instanceof ReadOnlyRequest
+                    || Stream.of("entities-", "shared-", "uitto-").anyMatch(group(receiver)::startsWith)) {
+                return false;
+            }
+            ReplyHandler.of(command(message), undelivered).failed(new ReplicationException.Rejected(refusal.get()));
+            return true;
         }
 
         @Override

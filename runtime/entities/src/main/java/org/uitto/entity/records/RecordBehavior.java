@@ -12,7 +12,6 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.uitto.entity.Deletable;
 import org.uitto.entity.EntityContext;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.internal.actor.UnsupportedBehaviorException;
 import org.uitto.entity.records.KeyedUpdate.Commit;
 import org.uitto.entity.records.KeyedUpdate.Committed;
 import org.uitto.entity.records.KeyedUpdate.Lookup;
@@ -58,6 +57,15 @@ public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordComma
      */
     public record Changed<T>(Optional<T> value) implements KryoSerializable {}
 
+    /** {@code init} recognizes it by its enclosing class, and so does not take it for a factory's refusal of an id. */
+    private static final class UnknownRecordClassException extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        UnknownRecordClassException(String message) {
+            super(message);
+        }
+    }
+
     /** Creates the behavior of an entity. */
     protected RecordBehavior(EntityContext<RecordCommand<T>> context) {
         this(context.getSystem(), context.getEntityTypeKey(), context.getEntityId());
@@ -69,7 +77,7 @@ public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordComma
         if (!(getClass().getGenericSuperclass() instanceof ParameterizedType parent
                 && parent.getRawType() == RecordBehavior.class
                 && parent.getActualTypeArguments()[0] instanceof Class<?> argument)) {
-            throw new UnsupportedBehaviorException(getClass().getName()
+            throw new UnknownRecordClassException(getClass().getName()
                     + " does not name its record class. Extend RecordBehavior directly, as in new RecordBehavior<User>(context) {}, with a class"
                     + " that has no type parameters. A generic helper must take that factory as an argument");
         }

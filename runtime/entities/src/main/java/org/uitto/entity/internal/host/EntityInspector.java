@@ -110,7 +110,7 @@ public final class EntityInspector<Command> {
             return classesOf(example);
         }
         for (Throwable failure : failures) {
-            if (failure instanceof UnsupportedBehaviorException) {
+            if (failure instanceof UnsupportedBehaviorException || failure.getClass().getEnclosingClass() == RecordBehavior.class) {
                 throw new IllegalArgumentException(
                         "The factory of " + typeKey.name() + " failed: " + failure.getMessage(), failure);
             }

@@ -19,8 +19,14 @@ class CommandOfAnotherClusterTest {
         try (LocalCluster cluster = LocalCluster.create(SampleActor.COUNTER, LocalCluster.Options.NONE)) {
             cluster.startAll();
             String own = cluster.clientConfig().toString();
-            assertEquals("5\n", CommandRun.of("counter", "add", "5", "--timeout", "120", "--config", own).out());
-            String staging = Files.writeString(folder.resolve("staging.conf"), "include required(file(\"" + own + "\"))\nuitto.cluster = staging").toString();
+            assertEquals(
+                    "5\n",
+                    CommandRun.of("counter", "add", "5", "--timeout", "120", "--config", own)
+                            .out());
+            String staging = Files.writeString(
+                            folder.resolve("staging.conf"),
+                            "include required(file(\"" + own + "\"))\nuitto.cluster = staging")
+                    .toString();
 
             CommandRun snapshot = CommandRun.of("snapshot", "counter", "--config", staging);
             CommandRun add = CommandRun.of("counter", "add", "1", "--timeout", "60", "--config", staging);
@@ -28,8 +34,14 @@ class CommandOfAnotherClusterTest {
             assertEquals(3, snapshot.exitCode(), snapshot::toString);
             assertTrue(snapshot.err().contains("belongs to the cluster \"example\""), snapshot::toString);
             assertTrue(add.err().contains("belongs to the cluster \"example\""), add::toString);
-            assertEquals("5\n", CommandRun.of("counter", "get", "--timeout", "60", "--config", own).out());
-            assertEquals(0, CommandRun.of("members", "list", "counter", "--timeout", "60", "--config", own).exitCode());
+            assertEquals(
+                    "5\n",
+                    CommandRun.of("counter", "get", "--timeout", "60", "--config", own)
+                            .out());
+            assertEquals(
+                    0,
+                    CommandRun.of("members", "list", "counter", "--timeout", "60", "--config", own)
+                            .exitCode());
         }
     }
 }

@@ -180,6 +180,16 @@ public final class ClusterSharding implements Extension {
     }
 
     /**
+     * Refuses a write to {@code type} while a transaction of Spring is open on this thread. Commands check that themselves, so
+     * call it only before work that sends them from another thread.
+     *
+     * @throws IllegalStateException inside such a transaction
+     */
+    public static void requireNoForeignTransaction(EntityTypeKey<?> type) {
+        TransactionScope.requireNoForeignTransaction(type.name());
+    }
+
+    /**
      * Aborts the procedure that runs on this thread, if there is one. Call it before work that may wait for
      * {@code entity} on another thread, where Uitto could not refuse the request.
      *

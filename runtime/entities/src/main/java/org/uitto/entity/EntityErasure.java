@@ -1,6 +1,5 @@
 package org.uitto.entity;
 
-import org.uitto.replicated.internal.part.TransactionScope;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,6 +30,7 @@ import org.uitto.replicated.ErasureStatus;
 import org.uitto.replicated.ErasureStatus.Outstanding;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.messaging.MessageErasure;
+import org.uitto.replicated.internal.part.TransactionScope;
 import org.uitto.text.internal.Durations;
 
 /**

@@ -23,8 +23,8 @@ import org.uitto.entity.records.RecordBehavior;
 import org.uitto.entity.records.RecordCommand;
 import org.uitto.entity.records.Records;
 import org.uitto.entity.transactions.Transactions;
-import org.uitto.reach.internal.PortAllocator;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.reach.internal.PortAllocator;
 import org.uitto.replicated.ReplicationException;
 
 /** A client that sets {@code uitto.cluster} uses only that cluster. */
@@ -46,7 +46,8 @@ class NamedClusterClientTest {
     }
 
     private ActorSystem<Void> client(String name) {
-        return start("uitto.contact-points = [\"127.0.0.1:" + port + "\"]\n" + (name.isEmpty() ? "" : "uitto.cluster = " + name));
+        return start("uitto.contact-points = [\"127.0.0.1:" + port + "\"]\n"
+                + (name.isEmpty() ? "" : "uitto.cluster = " + name));
     }
 
     private static BlockingRecords<User> users(ActorSystem<?> system) {
@@ -54,14 +55,16 @@ class NamedClusterClientTest {
     }
 
     private static void assertRefused(Executable request) {
-        String message = assertThrows(ReplicationException.Rejected.class, request).toString();
+        String message =
+                assertThrows(ReplicationException.Rejected.class, request).toString();
         assertTrue(message.contains("belongs to the cluster \"production\""), message);
     }
 
     @AfterEach
     void stop() {
         systems.forEach(ActorSystem::terminate);
-        systems.forEach(system -> system.getWhenTerminated().toCompletableFuture().join());
+        systems.forEach(
+                system -> system.getWhenTerminated().toCompletableFuture().join());
     }
 
     @Test
@@ -75,7 +78,8 @@ class NamedClusterClientTest {
         ActorSystem<Void> staging = client("staging");
         assertRefused(() -> users(staging).delete("anna"));
         assertRefused(() -> users(staging).get("anna"));
-        assertRefused(() -> Transactions.of(staging).withTimeout(Duration.ofSeconds(30)).run(tx -> tx.delete(KEY, "anna")));
+        assertRefused(() ->
+                Transactions.of(staging).withTimeout(Duration.ofSeconds(30)).run(tx -> tx.delete(KEY, "anna")));
         assertRefused(() -> users(client("uitto")).delete("anna"));
 
         assertEquals(Optional.of(ANNA), users(client("")).get("anna"));

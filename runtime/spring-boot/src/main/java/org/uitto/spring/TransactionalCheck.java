@@ -38,23 +38,30 @@ record TransactionalCheck(ListableBeanFactory beans) implements SmartInitializin
                 .map(Class::getName)
                 .toList();
         if (!annotated.isEmpty()) {
-            throw new ConfigurationException("@Transactional does nothing in " + String.join(", ", annotated) + ", because "
-                    + (hasManager ? "@EnableTransactionManagement is missing" : "there is no transaction manager")
-                    + ": each write commits at once, and an exception does not undo it. " + PROCEDURES
-                    + " Otherwise remove the annotation, or give it propagation = NOT_SUPPORTED. See docs/guide/spring-boot.md.");
+            throw new ConfigurationException(
+                    "@Transactional does nothing in " + String.join(", ", annotated) + ", because "
+                            + (hasManager
+                                    ? "@EnableTransactionManagement is missing"
+                                    : "there is no transaction manager")
+                            + ": each write commits at once, and an exception does not undo it. " + PROCEDURES
+                            + " Otherwise remove the annotation, or give it propagation = NOT_SUPPORTED. See docs/guide/spring-boot.md.");
         }
     }
 
     private boolean hasBean(String type) {
         ClassLoader loader = TransactionalCheck.class.getClassLoader();
         return ClassUtils.isPresent(type, loader)
-                && BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, ClassUtils.resolveClassName(type, loader), true, false).length > 0;
+                && BeanFactoryUtils.beanNamesForTypeIncludingAncestors(
+                                        beans, ClassUtils.resolveClassName(type, loader), true, false)
+                                .length
+                        > 0;
     }
 
     private boolean reliesOnTransactions(Class<?> type) {
         try {
             return isOwn(type)
-                    && Stream.<AnnotatedElement>concat(Stream.of(type), Stream.of(ReflectionUtils.getAllDeclaredMethods(type)))
+                    && Stream.<AnnotatedElement>concat(
+                                    Stream.of(type), Stream.of(ReflectionUtils.getAllDeclaredMethods(type)))
                             .anyMatch(TransactionalCheck::startsTransaction);
         } catch (LinkageError | IllegalStateException _) {
             return false; // The bean of a library may name classes that are absent.
@@ -66,8 +73,10 @@ record TransactionalCheck(ListableBeanFactory beans) implements SmartInitializin
         String name = type.getName();
         return !name.startsWith("org.springframework.")
                 && (!AutoConfigurationPackages.has(beans)
-                        || AutoConfigurationPackages.get(beans).stream().anyMatch(own -> own.isEmpty() || name.startsWith(own + "."))
-                        || Stream.of(type.getDeclaredFields()).anyMatch(field -> field.getType().getName().startsWith("org.uitto.")));
+                        || AutoConfigurationPackages.get(beans).stream()
+                                .anyMatch(own -> own.isEmpty() || name.startsWith(own + "."))
+                        || Stream.of(type.getDeclaredFields())
+                                .anyMatch(field -> field.getType().getName().startsWith("org.uitto.")));
     }
 
     private static boolean startsTransaction(AnnotatedElement element) {
@@ -79,6 +88,10 @@ record TransactionalCheck(ListableBeanFactory beans) implements SmartInitializin
     }
 
     private static String propagationOf(MergedAnnotation<?> annotation) {
-        return annotation.getValue("propagation").or(() -> annotation.getValue("value")).map(Object::toString).orElse("");
+        return annotation
+                .getValue("propagation")
+                .or(() -> annotation.getValue("value"))
+                .map(Object::toString)
+                .orElse("");
     }
 }

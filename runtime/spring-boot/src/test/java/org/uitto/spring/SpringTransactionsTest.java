@@ -49,7 +49,10 @@ import org.uitto.spring.CounterApplication.Counter;
 
 /** {@code @Transactional} beside a database. */
 @Tag("thorough")
-@UittoTest(classes = SpringTransactionsTest.Application.class, webEnvironment = WebEnvironment.NONE, properties = "uitto.proxy.give-up-after=60s")
+@UittoTest(
+        classes = SpringTransactionsTest.Application.class,
+        webEnvironment = WebEnvironment.NONE,
+        properties = "uitto.proxy.give-up-after=60s")
 @DirtiesContext
 class SpringTransactionsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -107,7 +110,10 @@ class SpringTransactionsTest {
     static class Application {
         @Bean
         DataSource database() {
-            return new EmbeddedDatabaseBuilder().setType(EmbeddedDatabaseType.H2).generateUniqueName(true).build();
+            return new EmbeddedDatabaseBuilder()
+                    .setType(EmbeddedDatabaseType.H2)
+                    .generateUniqueName(true)
+                    .build();
         }
 
         @Bean
@@ -144,7 +150,8 @@ class SpringTransactionsTest {
     }
 
     private void assertRefused(Runnable write) {
-        String message = assertThrows(IllegalStateException.class, () -> service.inNewTransaction(write)).toString();
+        String message = assertThrows(IllegalStateException.class, () -> service.inNewTransaction(write))
+                .toString();
         for (String part : List.of("Service.inNewTransaction", "procedure", "NOT_SUPPORTED")) {
             assertTrue(message.contains(part), message);
         }
@@ -180,14 +187,18 @@ class SpringTransactionsTest {
 
     private int addToTotal() {
         return AskPattern.<Add, Integer>askWithStatus(
-                        Raft.get(system).ref(Add.class, "total"), replyTo -> new Add(1, replyTo), TIMEOUT, system.scheduler())
+                        Raft.get(system).ref(Add.class, "total"),
+                        replyTo -> new Add(1, replyTo),
+                        TIMEOUT,
+                        system.scheduler())
                 .toCompletableFuture()
                 .join();
     }
 
     @Test
     void anAskOfAReplicatedActorIsRefused() {
-        String message = assertThrows(CompletionException.class, () -> service.inTransaction(this::addToTotal)).toString();
+        String message = assertThrows(CompletionException.class, () -> service.inTransaction(this::addToTotal))
+                .toString();
 
         assertTrue(message.contains("NOT_SUPPORTED"), message);
         assertEquals(1, addToTotal());
@@ -200,7 +211,9 @@ class SpringTransactionsTest {
         service.inTransaction(() -> {
             assertEquals(Optional.of(FULL), accounts.get("read"));
             assertEquals(FULL, accounts.all().get("read"));
-            assertEquals(Map.of(), Records.of(system, UNUSED).blocking().withTimeout(TIMEOUT).all());
+            assertEquals(
+                    Map.of(),
+                    Records.of(system, UNUSED).blocking().withTimeout(TIMEOUT).all());
             assertTrue(Transactions.of(system).blocking().read(new Exists("read")));
         });
     }
@@ -219,7 +232,8 @@ class SpringTransactionsTest {
             });
         });
 
-        assertEquals(3, accounts.getAll(List.of("suspended", "listener", "callback")).size());
+        assertEquals(
+                3, accounts.getAll(List.of("suspended", "listener", "callback")).size());
     }
 
     @Test

@@ -43,7 +43,8 @@ class TransactionalCheckTest {
     }
 
     private void assertRefused(List<String> parts, Class<?>... types) {
-        String message = assertThrows(ConfigurationException.class, () -> start(types)).toString();
+        String message =
+                assertThrows(ConfigurationException.class, () -> start(types)).toString();
         parts.forEach(part -> assertTrue(message.contains(part), message));
     }
 
@@ -52,8 +53,14 @@ class TransactionalCheckTest {
         AutoConfigurationPackages.register(beans, "org.uitto.spring");
 
         assertRefused(
-                List.of(OnClass.class.getName() + ", " + OnInterface.class.getName() + ", because there is no transaction manager", "procedure", "NOT_SUPPORTED"),
-                OnClass.class, WithoutTransaction.class, OnInterface.class);
+                List.of(
+                        OnClass.class.getName() + ", " + OnInterface.class.getName()
+                                + ", because there is no transaction manager",
+                        "procedure",
+                        "NOT_SUPPORTED"),
+                OnClass.class,
+                WithoutTransaction.class,
+                OnInterface.class);
     }
 
     @Test

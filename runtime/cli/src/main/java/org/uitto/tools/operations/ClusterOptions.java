@@ -1,11 +1,9 @@
 package org.uitto.tools.operations;
 
-import java.util.List;
-import java.util.Collections;
-import org.uitto.tools.commandline.SettingsRefused;
-import org.uitto.node.internal.Remoting;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -17,8 +15,10 @@ import org.uitto.Raft;
 import org.uitto.backup.internal.SliceOwners;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.log.GroupId;
+import org.uitto.node.internal.Remoting;
 import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.commandline.EnvironmentSettings;
+import org.uitto.tools.commandline.SettingsRefused;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -73,7 +73,8 @@ final class ClusterOptions {
         timeout();
         ActorSystem<Void> system = ActorSystems.startClient(EnvironmentSettings.ofClient(spec, config));
         try {
-            // Otherwise the task would report nodes that do not reply. If they are too slow for this, it still sends them nothing.
+            // Otherwise the task would report nodes that do not reply. If they are too slow for this, it still sends
+            // them nothing.
             Remoting remoting = Raft.get(system).environment().remoting();
             remoting.awaitAdmission(Collections.min(List.of(timeout(), ADMISSION_TIMEOUT)));
             requireAdmitted(remoting);

@@ -1,6 +1,5 @@
 package org.uitto.entity.records;
 
-import org.uitto.replicated.internal.part.TransactionScope;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
@@ -226,7 +225,7 @@ public final class Records<T> {
     }
 
     private void requireNoTransaction() {
-        TransactionScope.requireNoForeignTransaction(typeKey.name());
+        ClusterSharding.requireNoForeignTransaction(typeKey);
         if (ClusterSharding.isInTransaction()) {
             throw new IllegalStateException(
                     "A write to the records of " + typeKey.name()

@@ -55,7 +55,8 @@ final class NamedClusterRemoting implements Remoting {
         this.network = network;
         this.own = system.settings().config().getString(SETTING);
         this.contactPoints = settings.contacts().stream()
-                .map(contact -> AddressFromURIString.parse(AdminClient.parseAddress(contact).address(settings.members().systemName())))
+                .map(contact -> AddressFromURIString.parse(AdminClient.parseAddress(contact)
+                        .address(settings.members().systemName())))
                 .toList();
     }
 
@@ -102,7 +103,9 @@ final class NamedClusterRemoting implements Remoting {
     @Override
     public void awaitAdmission(Duration timeout) {
         contactPoints.forEach(this::check);
-        verdict.copy().completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS).join();
+        verdict.copy()
+                .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .join();
     }
 
     /** Completes with whether the node may be used. A node with another name is asked again each time, because it may have been replaced. */
@@ -112,21 +115,28 @@ final class NamedClusterRemoting implements Remoting {
 
     /** A node whose directory of groups runs, but not the actor for its name, is older than Uitto 0.6. It cannot be checked. */
     private CompletionStage<String> nameOf(Address node) {
-        return exists(node, GetClusterName.ACTOR).thenCompose(canReport -> canReport
-                ? askName(node)
-                : exists(node, Members.GROUPS).thenCompose(hasStarted -> hasStarted
-                        ? exists(node, GetClusterName.ACTOR).thenCompose(canNow -> canNow ? askName(node) : completedFuture(own))
-                        : CompletableFuture.failedStage(new IllegalStateException(node + " is starting, or is no node"))));
+        return exists(node, GetClusterName.ACTOR)
+                .thenCompose(canReport -> canReport
+                        ? askName(node)
+                        : exists(node, Members.GROUPS)
+                                .thenCompose(hasStarted -> hasStarted
+                                        ? exists(node, GetClusterName.ACTOR)
+                                                .thenCompose(canNow -> canNow ? askName(node) : completedFuture(own))
+                                        : CompletableFuture.failedStage(
+                                                new IllegalStateException(node + " is starting, or is no node"))));
     }
 
     private CompletionStage<Boolean> exists(Address node, String actor) {
-        return CompletionStageConverter.of(system, Patterns.ask(network.select(node + "/system/" + actor), new Identify(0), TIMEOUT))
+        return CompletionStageConverter.of(
+                        system, Patterns.ask(network.select(node + "/system/" + actor), new Identify(0), TIMEOUT))
                 .thenApply(reply -> ((ActorIdentity) reply).getActorRef().isPresent());
     }
 
     private CompletionStage<String> askName(Address node) {
         ActorSelection to = network.select(node + "/system/" + GetClusterName.ACTOR);
-        return CompletionStageConverter.of(system, Patterns.askWithReplyTo(to, replyTo -> new GetClusterName(Adapter.toTyped(replyTo)), TIMEOUT))
+        return CompletionStageConverter.of(
+                        system,
+                        Patterns.askWithReplyTo(to, replyTo -> new GetClusterName(Adapter.toTyped(replyTo)), TIMEOUT))
                 .thenApply(String.class::cast);
     }
 
@@ -136,9 +146,10 @@ final class NamedClusterRemoting implements Remoting {
             admitted.add(node);
             refusals.remove(node);
         } else {
-            String refusal = "The node at " + node.hostPort().replaceFirst(".*@", "") + " belongs to the cluster \"" + name
-                    + "\", but this client has " + SETTING + " = \"" + own
-                    + "\", so it sends nothing there. Correct uitto.contact-points and uitto.members, or the name.";
+            String refusal =
+                    "The node at " + node.hostPort().replaceFirst(".*@", "") + " belongs to the cluster \"" + name
+                            + "\", but this client has " + SETTING + " = \"" + own
+                            + "\", so it sends nothing there. Correct uitto.contact-points and uitto.members, or the name.";
             if (!refusal.equals(refusals.put(node, refusal))) {
                 system.log().error("{}", refusal);
             }

@@ -91,6 +91,11 @@ public final class Proxies {
                 .orElseGet(() -> of(group));
     }
 
+    /** Returns whether this is a client whose contact points all belong to another cluster. */
+    public boolean isRefusedEverywhere() {
+        return environment.remoting().isRefusedEverywhere();
+    }
+
     public Aliases aliases() {
         return aliases;
     }

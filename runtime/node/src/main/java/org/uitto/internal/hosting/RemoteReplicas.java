@@ -88,7 +88,10 @@ final class RemoteReplicas implements ReplicaLocator {
 
     @Override
     public String diagnosis() {
-        return environment.remoting().refusal().or(() -> lookup.flatMap(types -> types.whyWaiting(group)))
+        return environment
+                .remoting()
+                .refusal()
+                .or(() -> lookup.flatMap(types -> types.whyWaiting(group)))
                 .map(reason -> ". " + reason)
                 .or(() -> reachability.map(probe -> probe.report(contacts.all())))
                 .orElse("");
@@ -96,7 +99,9 @@ final class RemoteReplicas implements ReplicaLocator {
 
     @Override
     public Optional<String> refusal() {
-        return environment.remoting().isRefusedEverywhere() ? environment.remoting().refusal() : Optional.empty();
+        return environment.remoting().isRefusedEverywhere()
+                ? environment.remoting().refusal()
+                : Optional.empty();
     }
 
     @Override

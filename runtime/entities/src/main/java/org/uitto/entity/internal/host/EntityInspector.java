@@ -103,14 +103,14 @@ public final class EntityInspector<Command> {
      * @throws ConfigurationException if its declared classes cannot be serialized
      */
     public List<Class<?>> hostedClasses() {
-        var unused =
-                CacheBudget.get(system); // A shared type starts later, when an invalid setting could only be logged.
+        var _ = CacheBudget.get(system); // A shared type starts later, when an invalid setting could only be logged.
         if (example != null) {
             requireUsable(example);
             return classesOf(example);
         }
         for (Throwable failure : failures) {
-            if (failure instanceof UnsupportedBehaviorException || failure.getClass().getEnclosingClass() == RecordBehavior.class) {
+            if (failure instanceof UnsupportedBehaviorException
+                    || failure.getClass().getEnclosingClass() == RecordBehavior.class) {
                 throw new IllegalArgumentException(
                         "The factory of " + typeKey.name() + " failed: " + failure.getMessage(), failure);
             }

@@ -108,7 +108,7 @@ public class EntityNode {
 
     /** Returns whether this is a client whose contact points all belong to another cluster. */
     boolean isRefusedEverywhere() {
-        return raft.get().environment().remoting().isRefusedEverywhere();
+        return raft.get().proxies().isRefusedEverywhere();
     }
 
     public EventPageSource eventPages(String group) {

@@ -55,7 +55,9 @@ public final class TransactionScope {
         ForeignTransactions transactions = foreign;
         return transactions == null || CURRENT.get() != APPLICATION
                 ? Optional.empty()
-                : transactions.refusal().map(reason -> "A write or command for " + receiver + " had no effect, because " + reason);
+                : transactions
+                        .refusal()
+                        .map(reason -> "A write or command for " + receiver + " had no effect, because " + reason);
     }
 
     /** Throws the {@link #foreignRefusal}, if there is one. */

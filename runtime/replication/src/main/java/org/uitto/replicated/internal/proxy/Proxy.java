@@ -490,7 +490,8 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private void rejectAll(String reason) {
-        commands.takeUnanswered().forEach(command -> command.replyHandler().failed(new ReplicationException.Rejected(reason)));
+        commands.takeUnanswered()
+                .forEach(command -> command.replyHandler().failed(new ReplicationException.Rejected(reason)));
         reads.takeAll().forEach(read -> read.replyHandler().failed(new ReplicationException.Rejected(reason)));
         leaders.searchIfDue(now()); // Another node may have taken the address.
     }

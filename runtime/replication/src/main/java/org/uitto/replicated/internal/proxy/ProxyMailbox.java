@@ -1,10 +1,10 @@
 package org.uitto.replicated.internal.proxy;
 
-import java.util.stream.Stream;
 import com.typesafe.config.Config;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -152,7 +152,8 @@ public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<Mes
         /** Entities are checked where their commands are created, because their groups also get Uitto's own, such as for counts. */
         private boolean refusesForeignTransaction(ActorRef receiver, Object message) {
             Optional<String> refusal = TransactionScope.foreignRefusal("a replicated actor");
-            if (refusal.isEmpty() || message instanceof ReadOnlyRequest
+            if (refusal.isEmpty()
+                    || message instanceof ReadOnlyRequest
                     || Stream.of("entities-", "shared-", "uitto-").anyMatch(group(receiver)::startsWith)) {
                 return false;
             }

@@ -47,6 +47,18 @@ public record RoundTripComparisonRules(Predicate<Class<?>> isOpaque, boolean may
                         .anyMatch(field -> ValueDiff.extendsJdkContainer(type) || isProperty(field));
     }
 
+    /** Returns whether an application's class has a transient field that some code may read, and that is not {@code isUnchecked}. */
+    public static boolean mayLoseTransientField(Class<?> type, Predicate<String> isUnchecked) {
+        return !ClassPathIndex.isLibraryClass(type)
+                && !type.isEnum()
+                && !ProtobufMessages.includes(type)
+                && !isUnchecked.test(type.getName())
+                && ClassModel.of(type).fields().stream()
+                        .anyMatch(field -> field.isTransient()
+                                && !isUnchecked.test(field.qualifiedName())
+                                && TransientFieldAnalysis.of(type).recoveryOf(field) != Recovery.UNUSED);
+    }
+
     private static boolean isProperty(FieldModel field) {
         return RoundTripCandidateFinder.isScalar(field.type())
                 && field.isSerialized()
@@ -168,7 +180,7 @@ public record RoundTripComparisonRules(Predicate<Class<?>> isOpaque, boolean may
         }
         Map<Object, Object> clone = (Map<Object, Object>) map.clone();
         Object first = clone.keySet().iterator().next();
-        Object unused = clone.get(first);
+        var _ = clone.get(first);
         return clone.keySet().iterator().next() != first;
     }
 

@@ -34,8 +34,6 @@ public final class ValueDiff {
     /** Matching the elements of sets recurses. Only a cycle through sets is nested deeper than this. */
     private static final int MAX_NESTING = 32;
 
-    private static final int MAX_TEXT_LENGTH = 40;
-
     /** Adapts a comparison. The defaults are those of {@link #firstDifference(Object, Object)}. */
     public interface Rules {
         /** Returns whether to compare a field of two objects. */
@@ -59,12 +57,12 @@ public final class ValueDiff {
      *
      * @param path where it is, such as {@code Cart.lines[2].count}
      * @param fields the fields on that path, outermost first
-     * @param description what differs, such as {@code 3 becomes 0}
+     * @param description what differs, such as {@code a value becomes null}. Like the path, it shows no value, which may be personal data
      * @param isByRule whether {@link Rules#inspect} found it
      */
     public record Difference(String path, List<FieldModel> fields, String description, boolean isByRule) {}
 
-    /** Two values to compare. The step from the parent is a field, or else an index or a key. */
+    /** Two values to compare. The step from the parent is a field, or else an index or a label. */
     private record Pair(
             @Nullable Pair parent,
             @Nullable FieldModel field,
@@ -242,7 +240,7 @@ public final class ValueDiff {
                 isMatched = match(pair, item, isMap, others.next());
             }
             if (!isMatched) {
-                return at(pair, (isMap ? "the key " : "the element ") + text(key) + " is lost or changed", false);
+                return at(pair, (isMap ? "a key" : "an element") + " is lost or changed", false);
             }
         }
         return null;
@@ -264,7 +262,7 @@ public final class ValueDiff {
 
     private void addValues(Pair pair, Object before, Object after) {
         Map.Entry<?, ?> entry = (Map.Entry<?, ?>) before;
-        add(pair, null, entry.getKey(), entry.getValue(), ((Map.Entry<?, ?>) after).getValue());
+        add(pair, null, "key", entry.getValue(), ((Map.Entry<?, ?>) after).getValue());
     }
 
     private boolean areSame(@Nullable Object before, @Nullable Object after) {
@@ -329,12 +327,15 @@ public final class ValueDiff {
     private static Difference changed(Pair pair) {
         Object before = pair.before();
         Object after = pair.after();
+        if (before == null || after == null) {
+            return at(pair, before == null ? "null becomes a value" : "a value becomes null", false);
+        }
         return at(
                 pair,
-                before != null && after != null && before.getClass() != after.getClass()
-                        ? "a " + before.getClass().getName() + " becomes a "
-                                + after.getClass().getName()
-                        : text(before) + " becomes " + text(after),
+                before.getClass() == after.getClass()
+                        ? "the value changes"
+                        : "a " + before.getClass().getName() + " becomes a "
+                                + after.getClass().getName(),
                 false);
     }
 
@@ -351,7 +352,7 @@ public final class ValueDiff {
                 fields.push(field);
                 steps.push("." + field.name());
             } else {
-                steps.push(step.parent() == null ? nameOf(step.before()) : "[" + text(step.key()) + "]");
+                steps.push(step.parent() == null ? nameOf(step.before()) : "[" + step.key() + "]");
             }
         }
         return new Difference(String.join("", steps), List.copyOf(fields), description, isByRule);
@@ -363,14 +364,5 @@ public final class ValueDiff {
         }
         String simple = value.getClass().getSimpleName();
         return simple.isEmpty() ? value.getClass().getName() : simple;
-    }
-
-    /** Calls no {@code toString} of the application: it may fail, be long, or differ between nodes. */
-    private static String text(@Nullable Object value) {
-        if (value != null && !isScalar(value) && !(value instanceof Comparable && ClassModel.isJdk(value.getClass()))) {
-            return "a " + nameOf(value);
-        }
-        String text = String.valueOf(value);
-        return text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH) + "...";
     }
 }

@@ -40,7 +40,7 @@ final class ValueDiffTest {
     @Test
     void namesThePathOfTheFirstDifference() {
         assertEquals("Cart.lines[1].count", diff(List.of(new Line(1), new Line(2)), List.of(new Line(1), new Line(3))));
-        assertEquals("Cart.lines[a].count", diff(Map.of("a", new Line(1)), Map.of("a", new Line(2))));
+        assertEquals("Cart.lines[key].count", diff(Map.of("a", new Line(1)), Map.of("a", new Line(2))));
         assertEquals("Cart.lines", diff(List.of(1), List.of(1, 2)));
         assertEquals("Cart.lines[1]", diff(new int[] {1, 2}, new int[] {1, 3}));
         assertEquals("Cart.lines[0].count", diff(Optional.of(new Line(1)), Optional.of(new Line(2))));

@@ -348,7 +348,7 @@ class HandlerIsolationTest {
     @Test
     void aCommandHandlerMayNotChangeWhatOnlyJacksonWouldSkip() {
         for (MutableStateCopier copier :
-                List.of(MutableStateCopier.sampling(SYSTEM), MutableStateCopier.ofEntities(KryoCodec.get(SYSTEM)))) {
+                List.of(MutableStateCopier.exact(SYSTEM), MutableStateCopier.ofEntities(KryoCodec.get(SYSTEM)))) {
             HandlerRunner<String, String, Visited> runner =
                     runner(copier, Visited::new, (state, _) -> state.count++, _ -> {});
 

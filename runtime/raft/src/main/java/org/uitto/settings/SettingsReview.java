@@ -55,8 +55,11 @@ public final class SettingsReview {
             Set.of("class", "lease-class", "type", "executor", "mailbox-type");
 
     /** The settings of earlier releases that no longer exist, each with the reason. */
-    private static final Map<String, String> DELETED =
-            Map.of("uitto.idempotency.max-command-bytes", "a key stores only a hash of its command");
+    private static final Map<String, String> DELETED = Map.of(
+            "uitto.replica.always-copy-state-up-to",
+            "every mutable state is copied, unless its class has @Immutable",
+            "uitto.idempotency.max-command-bytes",
+            "a key stores only a hash of its command");
 
     /** The settings that determine where data is stored, each with the setting of the folder that is used without it. */
     private static final Map<String, String> DATA_LOCATIONS = Map.of(

@@ -21,7 +21,6 @@ import org.uitto.log.ProtocolVersion;
 import org.uitto.node.Contact;
 import org.uitto.node.Members;
 import org.uitto.pieces.LargeMessages;
-import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.memory.HeapMonitor;
 import org.uitto.replicated.internal.proxy.ProxySettings;
 import org.uitto.replicated.internal.state.ReplicaSettings;
@@ -346,7 +345,6 @@ public record UittoSettings(
     }
 
     private static ReplicaSettings replica(Config config) {
-        count(config, MutableStateCopier.LIMIT_SETTING);
         checked(config, HeapMonitor.SETTING, () -> HeapMonitor.percentIn(config));
         return new ReplicaSettings(
                 count(config, "uitto.replica.max-uncommitted-commands"),

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
@@ -29,6 +30,7 @@ import org.uitto.replicated.Inside;
 import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.RequiresAllFields;
 import org.uitto.replicated.internal.behavior.AppliedEvent;
+import org.uitto.replicated.internal.behavior.DeterminismCheck;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
 import org.uitto.replicated.internal.codec.OverwriteCheck;
@@ -48,6 +50,7 @@ final class EntityInvoker<Command> {
     private final EntityEventHandler<Command> events;
     private final GroupCount groupCount;
     private final EventAndStateRoundTripCheck roundTrips;
+    private final DeterminismCheck determinism;
     private final StateMachineContext context;
     private final MutableStateCopier guard;
 
@@ -73,6 +76,7 @@ final class EntityInvoker<Command> {
         this.events = events;
         this.groupCount = groupCount;
         this.guard = guard;
+        this.determinism = DeterminismCheck.of(context);
         this.differences = differences;
         this.overwrites = new OverwriteCheck(KryoCodec.get(context.system()));
 
@@ -314,7 +318,14 @@ final class EntityInvoker<Command> {
                 instance.actor().onMessage(command);
             }
             instance.runner().giveRestores(restoreIdsIn(entities));
-            return instance.runner().handle(entity.life(), command, defaultPersistenceId(), this::readBack);
+            return instance.runner()
+                    .handle(
+                            entity.life(),
+                            command,
+                            defaultPersistenceId(),
+                            this::readBack,
+                            Function.identity(),
+                            determinism);
         }
 
         /** Returns the persistence id that need not be stored with the events. */

@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
@@ -372,7 +373,7 @@ class HandlerRunnerTest {
 
         assertEquals(1, decision.events().size());
         assertThrows(
-                IndexOutOfBoundsException.class, ((Step.Reply) decision.steps().getFirst())::message);
+                NoSuchElementException.class, ((Step.Reply) decision.steps().getFirst())::message);
     }
 
     @Test

@@ -11,6 +11,7 @@ import org.uitto.replicated.Timers;
 /**
  * The facts that the class of a behavior reveals about all its instances.
  *
+ * @param logsStates whether each event replaces the whole state, so that the application has no event handler
  * @param changedConstant the constant empty state that a handler has tried to change, in any group of this process
  */
 record BehaviorDeclarations(
@@ -18,6 +19,7 @@ record BehaviorDeclarations(
         DeclaredType state,
         boolean hasTimers,
         boolean hasSignalHandler,
+        boolean logsStates,
         AtomicReference<Object> changedConstant) {
     private static final ClassValue<BehaviorDeclarations> DECLARATIONS = new ClassValue<>() {
         @Override
@@ -34,6 +36,7 @@ record BehaviorDeclarations(
                     DeclaredType.of(arguments[2]),
                     hasTimers,
                     hasSignalHandler,
+                    HandlerRunner.logsStates(behavior),
                     new AtomicReference<>());
         }
 

@@ -111,7 +111,7 @@ public final class HandlerRunner<Command, Event, State> {
      */
     public Decision<AppliedEvent<State>, State> handle(
             Life<State> life, Command command, String defaultPersistenceId, UnaryOperator<Object> readBack) {
-        return handle(life, command, defaultPersistenceId, readBack, Function.identity());
+        return handle(life, command, defaultPersistenceId, readBack, Function.identity(), DeterminismCheck.NONE);
     }
 
     /** Handles a command, and keeps only what {@code kept} selects from each event. The state after each may be a large copy. */
@@ -120,7 +120,8 @@ public final class HandlerRunner<Command, Event, State> {
             Command command,
             String defaultPersistenceId,
             UnaryOperator<Object> readBack,
-            Function<AppliedEvent<State>, Kept> kept) {
+            Function<AppliedEvent<State>, Kept> kept,
+            DeterminismCheck determinism) {
         Call<Event, State> call = callCommandHandler(life, command);
 
         List<Kept> events = new ArrayList<>(call.events.size());
@@ -129,8 +130,11 @@ public final class HandlerRunner<Command, Event, State> {
         Life<State> current = life;
         Life<State> last = life;
         for (Event event : call.events) {
+            NumberedEvent stored = toStored(event, current.sequenceNr() + 1, defaultPersistenceId);
             AppliedEvent<State> applied =
-                    apply(current, toStored(event, current.sequenceNr() + 1, defaultPersistenceId), readBack);
+                    !isolation.declared.logsStates() && event != null && determinism.isDue(event.getClass())
+                            ? applyTwice(current, stored, readBack, event.getClass(), determinism)
+                            : apply(current, stored, readBack);
             events.add(kept.apply(applied));
             if (isolation.hasNewView(applied.state(), event)) {
                 requireNoStaleView(applied.state(), call.events.subList(events.size(), call.events.size()));
@@ -147,6 +151,29 @@ public final class HandlerRunner<Command, Event, State> {
         }
         call.freezer.uncopied.forEach(detector -> requireUnchanged(detector, command));
         return decide(events, last, call.parts, call.freezer);
+    }
+
+    /** Applies a new event to a copy of the state first, and requires the same result of both. */
+    private AppliedEvent<State> applyTwice(
+            Life<State> life,
+            NumberedEvent event,
+            UnaryOperator<Object> readBack,
+            Class<?> type,
+            DeterminismCheck check) {
+        State given = isolation.owns(life.state())
+                ? isolation.copier.copy(life.state(), isolation.declared.state())
+                : life.state();
+        State first =
+                apply(new Life<>(given, life.sequenceNr()), event, readBack).state();
+        check.awaitLaterTime(behavior.getClass(), type);
+        AppliedEvent<State> applied = apply(life, event, readBack);
+        check.requireSame(
+                behavior.getClass(),
+                type,
+                first,
+                applied.state(),
+                MutationCheck.withoutCaches(isolation.copier, first));
+        return applied;
     }
 
     private void requireUnchanged(ChangeDetector uncopied, Command command) {
@@ -183,7 +210,7 @@ public final class HandlerRunner<Command, Event, State> {
                 return call.get();
             }
         }
-        State given = isolation.forCall(state, command);
+        State given = isolation.forCall(state);
         if (given == state) {
             return call(state, command, false);
         }
@@ -426,7 +453,7 @@ public final class HandlerRunner<Command, Event, State> {
 
     /** Returns whether each event replaces the whole state. */
     public boolean logsStates() {
-        return logsStates(behavior.getClass());
+        return isolation.declared.logsStates();
     }
 
     /** Like {@link #logsStates()}, for a class of behaviors. Records are named, because they use only the public API, in a later module. */

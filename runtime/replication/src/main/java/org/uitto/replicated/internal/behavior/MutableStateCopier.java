@@ -29,28 +29,24 @@ import org.uitto.replicated.internal.copy.ViewOfPart;
 /**
  * Gives application code a private copy of each state that is not immutable, so that the versions which a replica holds (committed,
  * speculative, in a snapshot) never change. One guard serves a replicated actor, or all entities of a group. Not thread-safe.
- *
- * <p>Copying a large state for every call would make handlers that never change it many times slower. Until a handler is seen to
- * change it, a large state of a single actor is therefore copied only for the first calls with each class of command and event, and for
- * a sample of the later ones.
  */
 @SuppressWarnings("ReferenceEquality") // A state that needs no copy is the identical object.
 public final class MutableStateCopier {
     private static final Logger LOG = LoggerFactory.getLogger(MutableStateCopier.class);
 
-    /** The setting with the size up to which every call gets a copy. */
-    public static final String LIMIT_SETTING = "uitto.replica.always-copy-state-up-to";
-
     /** The {@link #sizeOfChangedState} from which the state of an entity is changed in place. */
     public static final int MIN_IN_PLACE_SIZE = 200;
 
-    /** For a large state, the calls with each class of command or event that get a copy. */
+    /** The commands or events of each class that get a check which is too slow for all of them. */
     static final int FIRST_CALLS = 5;
 
-    /** Replaces the limit for an immutable state whose persistent collections must be scanned: its handlers cost much less than a scan. */
+    /** The size from which the scan or the copy of a state costs much more than its handlers. */
     private static final int SCAN_LIMIT = 100;
 
-    /** The size above which a sample shares arrays and the contents of library collections, to bound its memory. */
+    /** The size from which the mutable state of a single actor is copied only once for a batch of committed events. */
+    private static final int LARGE_SIZE = 10_000;
+
+    /** The size above which a search for views shares arrays and the contents of library collections, to bound its memory. */
     static final long MAX_SAMPLE_SIZE = 1_000_000;
 
     /** The total size of the copies that uncommitted commands may hold. */
@@ -78,11 +74,9 @@ public final class MutableStateCopier {
         default void mayUseActor() {}
     }
 
-    private final long limit;
     private final @Nullable StoredValueCodec serialization;
     private final @Nullable ActorSystem<?> system;
     private final @Nullable KryoCodec kryo;
-    private final Map<Class<?>, Integer> callCounts = new HashMap<>();
     private final Map<Class<?>, Integer> batchCounts = new HashMap<>();
     private final Set<FieldLocation> sharedPlaces = new HashSet<>();
     final KnownViews views;
@@ -92,34 +86,26 @@ public final class MutableStateCopier {
     private boolean isOfUnitTest;
     private boolean hasWarned;
     private boolean isLarge;
-    private boolean wasFirstCall;
     private boolean wasLongScan;
     private long lastSize;
     private Class<?> lastClass = Object.class;
-    private long callsUntilSample;
     private long unneededSize;
 
-    private MutableStateCopier(long limit, @Nullable ActorSystem<?> system, @Nullable KryoCodec kryo) {
-        this.limit = limit;
+    private MutableStateCopier(@Nullable ActorSystem<?> system, @Nullable KryoCodec kryo) {
         this.system = system;
         this.kryo = kryo;
         this.views = new KnownViews(() -> system == null ? kryo : KryoCodec.get(system));
         this.serialization = system == null ? null : new StoredValueCodec(system);
     }
 
-    /** Returns the guard of a single replicated actor. */
-    public static MutableStateCopier sampling(ActorSystem<?> system) {
-        return new MutableStateCopier(system.settings().config().getInt(LIMIT_SETTING), system, null);
-    }
-
-    /** Returns a guard that copies at any size. Without a system, parts that only a serializer can copy are shared. */
+    /** Returns the guard of a single replicated actor, or of a test. Without a system, parts that only a serializer can copy are shared. */
     public static MutableStateCopier exact(@Nullable ActorSystem<?> system) {
-        return new MutableStateCopier(Long.MAX_VALUE, system, null);
+        return new MutableStateCopier(system, null);
     }
 
-    /** Returns the guard of entities, whose values are serialized as payloads. It copies at any size. */
+    /** Returns the guard of entities, whose values are serialized as payloads. */
     public static MutableStateCopier ofEntities(KryoCodec kryo) {
-        return new MutableStateCopier(Long.MAX_VALUE, null, kryo);
+        return new MutableStateCopier(null, kryo);
     }
 
     /** Makes {@link #changeableParts} spare a test's own objects, which it may compare by identity. Returns this. */
@@ -146,21 +132,14 @@ public final class MutableStateCopier {
         listener = observer;
     }
 
-    /**
-     * Returns the state to give to application code: a private copy, or {@code state} if it needs none.
-     *
-     * @param message the command or event that the code handles; null for any other callback
-     */
-    <State> State forCall(State state, DeclaredType type, @Nullable Object message) {
-        if (state == null || type.isImmutable() || state == lastImmutable) {
-            return state;
-        }
-        return isLarge && !isChangedInPlace && !isSampled(message) ? state : copy(state, type);
+    /** Returns the state to give to application code: a private copy, or {@code state} if it needs none. */
+    <State> State forCall(State state, DeclaredType type) {
+        return state == null || type.isImmutable() || state == lastImmutable ? state : copy(state, type);
     }
 
     /** Returns a private copy of a state of any class, or the state itself if it is immutable. */
     public Object copyOf(Object state) {
-        return Immutability.followsFromClass(state) ? state : forCall(state, DeclaredType.UNKNOWN, null);
+        return Immutability.followsFromClass(state) ? state : forCall(state, DeclaredType.UNKNOWN);
     }
 
     /** Like {@link #freeze}, for a value that no handler receives. */
@@ -168,38 +147,22 @@ public final class MutableStateCopier {
         return freeze(value, DeclaredType.UNKNOWN, _ -> !isOfUnitTest, null);
     }
 
-    private boolean isSampled(@Nullable Object message) {
-        if (message == null) {
-            return false;
-        }
-        int calls = callCounts.getOrDefault(message.getClass(), 0);
-        if (calls < FIRST_CALLS) {
-            callCounts.put(message.getClass(), calls + 1);
-        }
-        boolean followsFirstCall = wasFirstCall; // A new kind of event may have added the first mutable part.
-        wasFirstCall = calls < FIRST_CALLS;
-        return wasFirstCall || followsFirstCall || --callsUntilSample < 0;
-    }
-
     /** Returns a private copy of {@code state}, or the state itself if it is immutable. */
     @SuppressWarnings("unchecked")
     <State> State copy(State state, DeclaredType type) {
-        long maxSize = isChangedInPlace ? Long.MAX_VALUE : Math.max(limit, MAX_SAMPLE_SIZE);
         DeepCopy searched = views.takeCopyOf(state);
-        DeepCopy copy = searched == null ? new DeepCopy(state, type, maxSize) : searched;
+        DeepCopy copy = searched == null ? new DeepCopy(state, type, Long.MAX_VALUE) : searched;
         boolean isImmutable = copy.isComplete() && copy.value() == state;
-        boolean isScanCostly = isImmutable && copy.hasScannedPersistent() && limit < Long.MAX_VALUE;
         lastImmutable = isImmutable ? state : null;
         lastSize = copy.size();
         lastClass = state.getClass();
         wasLongScan = isImmutable && copy.hasScannedPersistent() && lastSize > SCAN_LIMIT;
-        isLarge = lastSize > (isScanCostly ? Math.min(limit, SCAN_LIMIT) : limit);
-        callsUntilSample = lastSize; // A copy costs about 2 % of one command for each value.
-        if (!isImmutable && !isChangedInPlace && !isLarge && lastSize > SCAN_LIMIT) {
+        isLarge = system != null && !isImmutable && lastSize > LARGE_SIZE;
+        if (!isImmutable && !isChangedInPlace && lastSize > SCAN_LIMIT) {
             noteUnneededCopy(state);
         }
         noteSharing(copy);
-        return (State) (lastSize > maxSize ? copy.value() : completed(state, copy));
+        return (State) completed(state, copy);
     }
 
     private void noteSharing(DeepCopy copy) {
@@ -222,11 +185,6 @@ public final class MutableStateCopier {
     /** Returns the fields in which some state has held a view of one of its mutable collections. */
     Set<ViewOfPart> viewsOfParts() {
         return views.all();
-    }
-
-    /** Returns whether the state is too large to be copied for each call. */
-    boolean isSampling() {
-        return isLarge && !isChangedInPlace;
     }
 
     private void noteUnneededCopy(Object state) {
@@ -300,7 +258,7 @@ public final class MutableStateCopier {
         return after;
     }
 
-    /** Records that a handler has changed {@code copy}. From now on every call gets a copy. */
+    /** Records that a handler has changed {@code copy}. */
     void changed(boolean byCommandHandler, Object message, Object state, Object copy, Change change) {
         isChangedInPlace = true;
         if (listener != null) {
@@ -309,14 +267,12 @@ public final class MutableStateCopier {
         if (isLarge && !hasWarned) {
             hasWarned = true;
             LOG.warn(
-                    "The handler of {} changes {} in place, in a state of about {} values ({} = {}). The state is copied for"
+                    "The handler of {} changes {} in place, in a state of about {} values. The state is copied for"
                             + " every command, which is slow. Return a new state with persistent collections instead, see"
                             + " docs/guide/behaviors.md.",
                     message.getClass().getName(),
                     change.name(),
-                    lastSize,
-                    LIMIT_SETTING,
-                    limit);
+                    lastSize);
         }
     }
 
@@ -354,7 +310,7 @@ public final class MutableStateCopier {
 
     /** Returns whether a long scan has just proved {@code state} immutable, and the next state would be scanned again. */
     boolean hasScannedAtLength(@Nullable Object state) {
-        return wasLongScan && state == lastImmutable && (limit == Long.MAX_VALUE || isChangedInPlace);
+        return wasLongScan && state == lastImmutable;
     }
 
     /** Returns whether a handler was seen to change a state. */
@@ -375,11 +331,11 @@ public final class MutableStateCopier {
 
     /** Returns whether every call copies a large state. */
     boolean copiesLargeState() {
-        return isChangedInPlace && isLarge;
+        return isLarge;
     }
 
     /** Returns how many uncommitted commands may each hold a copy of the state. */
     public long maxCopyCount() {
-        return isChangedInPlace ? MAX_UNCOMMITTED_SIZE / Math.max(1, lastSize) : Long.MAX_VALUE;
+        return isChangedInPlace || isLarge ? Math.max(1, MAX_UNCOMMITTED_SIZE / Math.max(1, lastSize)) : Long.MAX_VALUE;
     }
 }

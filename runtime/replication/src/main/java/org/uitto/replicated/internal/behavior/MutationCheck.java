@@ -48,7 +48,7 @@ final class MutationCheck<Event, State> {
             replayed = isolation.apply(replayed, event);
             live = isolation.apply(live, event);
         }
-        if (ValueDiff.find(replayed, live, withoutCaches(changed)).isPresent()) {
+        if (ValueDiff.find(replayed, live, withoutCaches(copier, changed)).isPresent()) {
             throw copier.refusal("The command handler of " + name + " changes " + change.name() + " on "
                     + command.getClass().getName()
                     + ". Only events are replicated, so the change would be lost; nothing was persisted. Persist an event"
@@ -57,7 +57,7 @@ final class MutationCheck<Event, State> {
     }
 
     /** Ignores a field that the serializer of {@code state} skips, and an empty collection that a getter has put in place of null. */
-    private ValueDiff.Rules withoutCaches(State state) {
+    static ValueDiff.Rules withoutCaches(MutableStateCopier copier, Object state) {
         return new ValueDiff.Rules() {
             @Override
             public boolean compares(FieldModel field, Object replayed, Object live) {

@@ -40,8 +40,8 @@ public final class RehearsedBehavior<Command, Event, State> extends DecidingBeha
 
     @Override
     public Decision<Event, State> decide(State state, Command command, UnaryOperator<Object> readBack) {
-        Decision<NumberedEvent, State> own =
-                runner.handle(runner.lifeFrom(state), command, "", readBack, AppliedEvent::event);
+        Decision<NumberedEvent, State> own = runner.handle(
+                runner.lifeFrom(state), command, "", readBack, AppliedEvent::event, DeterminismCheck.NONE);
         return own.withEvents(
                 own.events().stream()
                         .flatMap(stored -> runner.eventsOf(stored).stream())

@@ -62,25 +62,25 @@ final class StateIsolation<Event, State> {
     Object compute(State state, Function<State, Object> function) {
         Optional<Object> result =
                 isConstant(state) ? withConstant(state, () -> function.apply(state)) : Optional.empty();
-        return result.isPresent() ? result.get() : function.apply(forCall(state, null));
+        return result.isPresent() ? result.get() : function.apply(forCall(state));
     }
 
     /** Calls a side effect exactly once with a state, which it cannot change. */
     void run(State state, Consumer<State> callback) {
         AtomicBoolean hasRun = new AtomicBoolean();
         if (isConstant(state)) {
-            var unused = withConstant(state, () -> {
+            var _ = withConstant(state, () -> {
                 hasRun.set(true);
                 callback.accept(state);
                 return true;
             });
         }
         if (!hasRun.get()) {
-            callback.accept(forCall(state, null));
+            callback.accept(forCall(state));
         }
     }
 
-    State forCall(State state, @Nullable Object message) {
+    State forCall(State state) {
         if (owns(state)) {
             return state;
         }
@@ -88,7 +88,7 @@ final class StateIsolation<Event, State> {
             scanned = state;
             return state;
         }
-        State given = copier.forCall(state, declared.state(), message);
+        State given = copier.forCall(state, declared.state());
         scanned = copier.hasScannedAtLength(state) ? state : null;
         return given;
     }
@@ -103,12 +103,12 @@ final class StateIsolation<Event, State> {
                         state,
                         declared.state(),
                         event,
-                        owns(state) || scanned != null || copier.isSampling(),
+                        owns(state) || scanned != null,
                         owns(state));
     }
 
     State forCallback(State state) {
-        return isConstant(state) ? state : forCall(state, null);
+        return isConstant(state) ? state : forCall(state);
     }
 
     /** Handlers may recognize a constant empty state with {@code ==}, which a copy would defeat. Those that change it get copies. */
@@ -141,7 +141,7 @@ final class StateIsolation<Event, State> {
             return fromConstant.get();
         }
         Event ownEvent = copier.copyOfEvent(event, declared.event());
-        State given = forCall(state, event);
+        State given = forCall(state);
         return given == state
                 ? eventHandler.apply(state, ownEvent)
                 : copier.applyEvent(state, given, declared.state(), event, copy -> eventHandler.apply(copy, ownEvent));

@@ -34,7 +34,7 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
  * <p>Every value is scanned for classes that are new at their place, and is serialized, deserialized and compared if it has one.
  * Scans of large collections, and checks of values without a new class, are paid from the node's {@link CheckBudget}.
  *
- * <p>What the budget pays for never rejects a value, and only logs what it finds. A change of an event or a reply by a serializer that the
+ * <p>A loss rejects the value, also if a sample finds it. Later values of that class are then all checked, so that a retry does not pass. A change of an event or a reply by a serializer that the
  * application has chosen is accepted with a warning. Not thread-safe.
  */
 public final class RoundTripCheck {
@@ -57,6 +57,9 @@ public final class RoundTripCheck {
 
     private static final int MAX_SAMPLED_OBJECTS = 2_000;
     private static final int MAX_BYTES_PER_OBJECT = 64;
+
+    /** The states of a single actor that are only sampled after one was too large to be checked as a whole. */
+    private static final int VALUES_AFTER_LARGE_STATE = 1_000;
 
     /** Under load, the clock is read once per this many values. */
     private static final int VALUES_PER_POLL = 32;
@@ -95,6 +98,11 @@ public final class RoundTripCheck {
     private final int maxObjects;
     private final ChosenSerializers chosen;
     private @Nullable ValueCodec codec;
+
+    /** The classes of the values in which a sample has found a loss. */
+    private final Set<Class<?>> lossy = new HashSet<>();
+
+    private int valuesUntilWatched;
     private long pauseMillis;
     private int valuesUntilPoll;
 
@@ -133,14 +141,14 @@ public final class RoundTripCheck {
     private static RoundTripCandidateFinder newFinder(String role, KryoCodec kryo) {
         return new RoundTripCandidateFinder(
                 type -> kryo.hasCustomSerializer(type) || ProtobufMessages.includes(type),
-                type -> !role.equals("state")
-                        && !kryo.hasCustomSerializer(type)
-                        && RecordAnalysis.computesComponents(type),
+                type -> !kryo.hasCustomSerializer(type)
+                        && (RoundTripComparisonRules.mayLoseTransientField(type, kryo.bindings()::isUnchecked)
+                                || (!role.equals("state") && RecordAnalysis.computesComponents(type))),
                 kryo.limits().maxDepth());
     }
 
     /**
-     * Checks a value if it has a new class, or is an event or a reply with a record that computes its components. Samples the others.
+     * Checks a value if it has a new class or a transient field, or is an event or a reply with a record that computes its components. Samples the others.
      *
      * @param isSuspect whether to scan large collections regardless of the budget, as after an event with a new class
      * @return whether it had a new class
@@ -150,9 +158,11 @@ public final class RoundTripCheck {
         boolean isSampled = --valuesUntilPoll < 0 && poll();
         boolean hasPassed = false;
         try {
-            int visited = requiredSites.scan(value, isSuspect ? MAX_ELEMENTS : FREE_ELEMENTS);
-            if (needsCheck(value, requiredSites)) {
-                check(value, requiredSites, true);
+            boolean isLossy = !lossy.isEmpty() && lossy.contains(value.getClass());
+            int visited = requiredSites.scan(value, isSuspect || isLossy ? MAX_ELEMENTS : FREE_ELEMENTS);
+            if (requiredSites.isDue() || ((isLossy || isWatched(value, requiredSites)) && --valuesUntilWatched < 0)) {
+                boolean isWhole = check(value, requiredSites, true);
+                valuesUntilWatched = isWhole || isPayload || !role.equals("state") ? 0 : VALUES_AFTER_LARGE_STATE;
             } else {
                 sample(value, !isSuspect && visited >= FREE_ELEMENTS && pauseMillis < MAX_ADVANCE_MILLIS, isSampled);
             }
@@ -163,8 +173,9 @@ public final class RoundTripCheck {
         }
     }
 
-    private boolean needsCheck(Object value, RoundTripCandidateFinder sites) {
-        return sites.isDue() || (sites.hasWatchedClass() && chosen.boundTo(value) == null);
+    /** Every replica applies an event as its chosen serializer reads it back, so that loses nothing later. */
+    private boolean isWatched(Object value, RoundTripCandidateFinder sites) {
+        return sites.hasWatchedClass() && (role.equals("state") || chosen.boundTo(value) == null);
     }
 
     /** Returns whether the budget allows a sample. */
@@ -188,15 +199,14 @@ public final class RoundTripCheck {
             if (scans) {
                 charge(sampledSites.scan(value, MAX_ELEMENTS) * SCAN_NANOS_PER_ELEMENT);
             }
-            boolean isDue = needsCheck(value, sampledSites);
+            boolean isDue = sampledSites.isDue() || isWatched(value, sampledSites);
             if (isDue || isSampled) {
                 check(value, sampledSites, isDue);
             }
         } catch (RoundTripException e) {
-            warnOnce(
-                    value,
-                    e.getMessage()
-                            + " A sample found this, so the command was accepted, and the replicas may diverge.");
+            lossy.add(value.getClass());
+            valuesUntilWatched = 0;
+            throw e;
         } finally {
             sampledSites.finish(true);
         }
@@ -209,9 +219,10 @@ public final class RoundTripCheck {
         }
     }
 
-    private void check(Object value, RoundTripCandidateFinder sites, boolean isDue) {
+    /** Returns false if the value was too large to be checked as a whole. */
+    private boolean check(Object value, RoundTripCandidateFinder sites, boolean isDue) {
         if (unchecked.contains(value.getClass().getName())) {
-            return;
+            return true;
         }
         int max = isDue ? maxObjects : Math.min(maxObjects, MAX_SAMPLED_OBJECTS);
         int size = ValueSize.estimate(value, max);
@@ -222,6 +233,7 @@ public final class RoundTripCheck {
                 || sites.isTooDeep()
                 || (isDue && isPayload && kryo.bindings().delegateFor(value) != null)) {
             requireSame(value, value);
+            return true;
         } else if (isDue && (isPayload || SerializerChoice.serializerFor(system, value) instanceof KryoSerializer)) {
             for (Object part : sites.dueParts()) {
                 if (!kryo.isRegistered(part.getClass()) || ValueSize.estimate(part, max) <= max) {
@@ -229,6 +241,7 @@ public final class RoundTripCheck {
                 }
             }
         }
+        return false;
     }
 
     /**

@@ -1,8 +1,6 @@
 package org.uitto.replicated.internal.copy;
 
-import java.util.AbstractMap.SimpleImmutableEntry;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.ClassModel;
 import org.uitto.kryo.internal.ClassModel.Kind;
@@ -15,13 +13,8 @@ import org.uitto.kryo.internal.FieldModel;
  */
 @SuppressWarnings("ReferenceEquality") // Shared parts are identical objects.
 public final class Immutability {
-    private static final int MAX_DEPTH = 200;
-
     /** The widest node in which a part is also looked for at other positions. */
     private static final int MAX_NODE_WIDTH = 64;
-
-    private static final Set<String> NODE_PACKAGES =
-            Set.of("org.pcollections", "io.vavr.collection", "scala.collection.immutable");
 
     private static final ClassValue<Boolean> IS_ALWAYS_IMMUTABLE = new ClassValue<>() {
         @Override
@@ -53,22 +46,19 @@ public final class Immutability {
         ClassModel model = ClassModel.of(value.getClass());
         if (value == known || model.kind() == Kind.VALUE || (slot.isArray() && model.kind() == Kind.FLAT)) {
             return true;
-        } else if (depth > MAX_DEPTH) {
+        } else if (depth > PersistentNodes.MAX_DEPTH) {
             return false;
         }
-        boolean isNode = slot.isArray()
-                || value.getClass() == SimpleImmutableEntry.class
-                || (NODE_PACKAGES.contains(value.getClass().getPackageName())
-                        && !ClassModel.of(value.getClass()).fields().isEmpty());
+        boolean isNode = slot.isArray() || PersistentNodes.isNode(value);
         if (!isNode && (model.kind() != Kind.OBJECT || model.isMutable())) {
             DeepCopy copy = new DeepCopy(value, declared, Long.MAX_VALUE);
             return copy.isComplete() && copy.value() == value;
         }
-        @Nullable Object[] parts = isNode ? partsOfNode(value) : model.partsOf(value);
+        @Nullable Object[] parts = isNode ? PersistentNodes.partsOf(value) : model.partsOf(value);
         @Nullable
         Object[] knownParts = known == null || known.getClass() != value.getClass()
                 ? new Object[0]
-                : isNode ? partsOfNode(known) : model.partsOf(known);
+                : isNode ? PersistentNodes.partsOf(known) : model.partsOf(known);
         for (int i = 0; i < parts.length; i++) {
             Object part = parts[i];
             DeclaredType type = isNode ? DeclaredType.UNKNOWN : model.typeAt(i, value, declared);
@@ -81,23 +71,6 @@ public final class Immutability {
             }
         }
         return true;
-    }
-
-    private static @Nullable Object[] partsOfNode(Object node) {
-        if (node instanceof Object[] array) {
-            return array;
-        } else if (node instanceof SimpleImmutableEntry<?, ?> entry) {
-            return new Object[] {entry.getKey(), entry.getValue()};
-        }
-        List<FieldModel> fields = ClassModel.of(node.getClass()).fields();
-        @Nullable Object[] parts = new Object[fields.size()];
-        for (int i = 0; i < parts.length; i++) {
-            Object part = fields.get(i).read(node);
-            // A map caches its entry set, which refers back to it.
-            boolean isView = part instanceof Set && part.getClass().getEnclosingClass() == node.getClass();
-            parts[i] = isView ? null : part;
-        }
-        return parts;
     }
 
     private static Class<?> slotAt(int index, Object node, Class<?> slot) {

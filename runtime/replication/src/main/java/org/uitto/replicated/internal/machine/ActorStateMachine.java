@@ -12,6 +12,7 @@ import org.uitto.replicated.ProtocolVersionAware;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.RequiresAllFields;
 import org.uitto.replicated.internal.behavior.AppliedEvent;
+import org.uitto.replicated.internal.behavior.DeterminismCheck;
 import org.uitto.replicated.internal.behavior.HandlerRunner;
 import org.uitto.replicated.internal.behavior.Life;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
@@ -30,6 +31,7 @@ final class ActorStateMachine<Command, Event, State> implements StateMachine<Com
     private final ReplicatedBehavior<Command, Event, State> behavior;
     private final HandlerRunner<Command, Event, State> runner;
     private final EventAndStateRoundTripCheck roundTrips;
+    private final DeterminismCheck determinism;
     private final GrowthCheck growth;
     private final CodeChecksum code;
     private final boolean isDurableState;
@@ -46,13 +48,14 @@ final class ActorStateMachine<Command, Event, State> implements StateMachine<Com
         this.context = context;
         this.overwrites = new OverwriteCheck(KryoCodec.get(context.system()));
 
-        this.guard = context.changes() == null ? MutableStateCopier.sampling(system) : MutableStateCopier.exact(system);
+        this.guard = MutableStateCopier.exact(system);
         guard.reportTo(context.changes());
         this.behavior = own;
         this.runner = HandlerRunner.ofActor(own, guard, false);
         this.isDurableState = runner.isDurableState();
         State emptyState = runner.emptyState();
         this.roundTrips = new EventAndStateRoundTripCheck(system, false, context.checks(), context.protocolVersion());
+        this.determinism = DeterminismCheck.of(context);
         this.growth = new GrowthCheck(own, system);
         this.code = new CodeChecksum(
                 emptyState == null ? List.of(own.getClass()) : List.of(own.getClass(), emptyState.getClass()));
@@ -99,7 +102,7 @@ final class ActorStateMachine<Command, Event, State> implements StateMachine<Com
 
     @Override
     public Decision<Event, State> read(State state, Command command) {
-        return runner.handle(new Life<>(state, 0), command, "", roundTrips::asStored, this::eventOf);
+        return runner.handle(new Life<>(state, 0), command, "", roundTrips::asStored, this::eventOf, determinism);
     }
 
     @SuppressWarnings("unchecked") // Without adapters, the stored form of an event is the event.

@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -57,7 +58,6 @@ import org.uitto.replicated.internal.effect.Step;
 }) // Applications have such records; copies differ by identity.
 class StateIsolationTest {
     private static final ActorTestKit KIT = ActorTestKit.create(ConfigFactory.parseString("""
-            uitto.replica.always-copy-state-up-to = 1000
             uitto.kryo.registrations { "org.uitto.replicated.internal.behavior.StateIsolationTest$Holder" = 1100 }
             """));
 
@@ -140,7 +140,7 @@ class StateIsolationTest {
 
     private static final class Subject<S> {
         final Scripted<S> own = new Scripted<>();
-        final MutableStateCopier guard = MutableStateCopier.sampling(KIT.system());
+        final MutableStateCopier guard = MutableStateCopier.exact(KIT.system());
         HandlerRunner<Command<S>, Change<S>, S> runner = HandlerRunner.ofActor(own, guard, false);
 
         S beginWith(S constant) {
@@ -270,10 +270,10 @@ class StateIsolationTest {
         copier.views.search(Scripted.class, state, type, "event", false, false);
         Counted.instanceCount = 0;
 
-        copier.forCall(state, type, null).one().add("changed");
+        copier.forCall(state, type).one().add("changed");
 
         assertEquals(0, Counted.instanceCount);
-        assertEquals(List.of(), copier.forCall(state, type, null).one());
+        assertEquals(List.of(), copier.forCall(state, type).one());
         assertEquals(1, Counted.instanceCount);
     }
 
@@ -471,35 +471,21 @@ class StateIsolationTest {
     }
 
     private static List<Integer> large() {
-        return new ArrayList<>(IntStream.range(0, 5_000).boxed().toList());
+        return new ArrayList<>(IntStream.range(0, 20_000).boxed().toList());
     }
 
     @Test
-    void aLargeStateThatNoHandlerChangesIsRarelyCopied() {
+    void aRareChangeOfALargeStateReachesOnlyItsCopy() {
         Subject<List<Integer>> subject = new Subject<>();
         List<Integer> state = large();
-        Change<List<Integer>> nothing = _ -> {};
+        IntFunction<Change<List<Integer>>> add = count -> list -> list.addAll(Collections.nCopies(count, 1));
+        IntStream.range(0, 20).forEach(_ -> subject.handle(state, add.apply(0), List.of(add.apply(0))));
+        assertEquals(250, subject.guard.maxCopyCount());
 
-        long copies = IntStream.range(0, 20_000)
-                .filter(_ -> subject.apply(state, nothing) != state)
-                .count();
-
-        assertEquals(1 + 5 + 1 + 3, copies, "to measure it, the first calls, the one after them, and the samples");
-        assertEquals(Long.MAX_VALUE, subject.guard.maxCopyCount());
-    }
-
-    @Test
-    void aLargeStateIsCopiedForANewKindOfEventAndAlwaysAfterItWasChanged() {
-        Subject<List<Integer>> subject = new Subject<>();
-        List<Integer> state = large();
-        Change<List<Integer>> nothing = _ -> {};
-        IntStream.range(0, 100).forEach(_ -> subject.apply(state, nothing));
-
-        assertEquals(5_001, subject.apply(state, list -> list.add(1)).size());
+        assertThrows(IllegalStateException.class, () -> subject.handle(state, add.apply(1), List.of()));
+        assertEquals(20_001, subject.apply(state, add.apply(1)).size());
 
         assertEquals(large(), state);
-        IntStream.range(0, 20).forEach(_ -> assertNotSame(state, subject.apply(state, nothing)));
-        assertEquals(1_000, subject.guard.maxCopyCount());
     }
 
     @Test
@@ -514,7 +500,7 @@ class StateIsolationTest {
 
         List<Integer> after = subject.runner.applyAll(state, Collections.nCopies(100, list -> add.accept(list, 1)));
 
-        assertEquals(5_100, after.size());
+        assertEquals(20_100, after.size());
         assertEquals(large(), state);
         assertTrue(given.stream().allMatch(each -> each == after));
     }

@@ -27,13 +27,11 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.uitto.LoggedLines;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
@@ -283,7 +281,7 @@ final class RoundTripCheckTest {
     static Stream<Arguments> lossyValues() {
         Supplier<String> lambda = () -> "";
         return Stream.of(
-                arguments(new DerivedTotal(List.of(1)), "at Box.content.total, 1 becomes 0", "Remove transient"),
+                arguments(new DerivedTotal(List.of(1)), "at Box.content.total, the value changes", "Remove transient"),
                 arguments(new MaintainedIndex().add("a"), "MaintainedIndex.byLength is transient", "Remove transient"),
                 arguments(
                         after(new CreatedEmpty(), it -> it.notes().add("a")), "CreatedEmpty.notes", "Remove transient"),
@@ -293,10 +291,10 @@ final class RoundTripCheckTest {
                 arguments(new TreeSet<>(Comparator.comparingInt(String::length)), "content of", "use a named class"),
                 arguments(
                         after(new OwnedList(), list -> list.owner = "a"),
-                        "OwnedList.owner, a becomes null",
+                        "OwnedList.owner, a value becomes null",
                         "Use a Java record"),
                 arguments(after(new Ring(), ring -> ring.capacity = 3), "its field capacity", "Use a Java record"),
-                arguments(new Cents(1), "Box.content.amount, 100 becomes 10000", "pass it on unchanged"),
+                arguments(new Cents(1), "Box.content.amount, the value changes", "pass it on unchanged"),
                 arguments(Set.of(new PackagePrivate(1)), "PackagePrivate is not found again", "equals and hashCode"),
                 arguments(Map.of(new Digest(new byte[1]), 1), "Digest is not found again", "equals and hashCode"),
                 arguments(new StoredHash(TimeUnit.DAYS), "StoredHash.hash", "make it transient"),
@@ -343,11 +341,8 @@ final class RoundTripCheckTest {
         List<Object> boxes = new ArrayList<>(Collections.nCopies(500, new Box(Optional.of("a"))));
         boxes.add(new Box(Optional.of(new Cents(1))));
 
-        try (LoggedLines log = new LoggedLines(ActorSystem.class)) {
-            for (int i = 0; i < 10; i++) {
-                assertFalse(check.require(new Shelf(boxes, ""), false));
-            }
-            assertTrue(log.all().toString().contains("Shelf.boxes[500]"), "A scan from the budget only warns");
+        for (int i = 0; i < 10; i++) {
+            assertTrue(refusalOf(new Shelf(boxes, "")).contains("Shelf.boxes[500]"));
         }
         String message = assertThrows(RoundTripException.class, () -> check.require(new Shelf(boxes, ""), true))
                 .getMessage();
@@ -434,19 +429,37 @@ final class RoundTripCheckTest {
     }
 
     @Test
-    void aSampleWarnsOnceAndRejectsNothing() {
+    void aSampleRejectsTheValueAndEachRetry() {
         long[] nowMillis = {0};
-        RoundTripCheck timed = new RoundTripCheck("state", KIT.system(), false, () -> nowMillis[0] += 100);
-        try (LoggedLines log = new LoggedLines(ActorSystem.class)) {
-            for (int i = 0; i < 200; i++) {
-                timed.require(new Cents(i / 100), false);
-            }
+        RoundTripCheck timed = new RoundTripCheck("state", KIT.system(), false, () -> nowMillis[0]);
+        IntStream.range(0, 10).forEach(_ -> timed.require(new Cents(0), false));
+        nowMillis[0] += 60_000;
 
-            assertEquals(
-                    1,
-                    log.all().stream()
-                            .filter(line -> line.contains("at Cents.amount"))
-                            .count());
+        assertThrows(
+                RoundTripException.class,
+                () -> IntStream.range(0, 100).forEach(_ -> timed.require(new Cents(1), false)));
+
+        for (int i = 0; i < 100; i++) {
+            assertThrows(RoundTripException.class, () -> timed.require(new Cents(1), false));
+            timed.require(new Cents(0), false);
+        }
+    }
+
+    static final class Charged {
+        transient long percent = 100;
+    }
+
+    @Test
+    void alwaysChecksAClassWithATransientFieldAndPrintsNoValue() {
+        for (String role : List.of("event", "reply", "state")) {
+            RoundTripCheck unsampled = new RoundTripCheck(role, KIT.system(), false, () -> 0);
+            IntStream.range(0, 100).forEach(_ -> unsampled.require(new Box(Map.of("anna", new Charged())), false));
+            Box discounted = new Box(Map.of("anna", after(new Charged(), charged -> charged.percent = 73)));
+
+            String message = "" + assertThrows(RoundTripException.class, () -> unsampled.require(discounted, false));
+
+            assertTrue(message.contains("Box.content[key].percent") && message.contains("Remove transient"), message);
+            assertFalse(message.contains("73") || message.contains("100") || message.contains("anna"), message);
         }
     }
 

@@ -61,12 +61,8 @@ final class EntityIdCollector {
         }
     }
 
-    /**
-     * Returns the ids that were added or that the user has listed.
-     *
-     * @param isExhaustive whether the plugin is known to list every entity
-     */
-    List<String> checked(boolean isExhaustive) {
+    /** Returns the ids that were added or that the user has listed. */
+    List<String> checked() {
         if (plan.entityIds != null) {
             found.addAll(plan.entityIds);
         }
@@ -82,9 +78,6 @@ final class EntityIdCollector {
             }
         } else if (found.isEmpty()) {
             progress.warn(plugin + " has no persistence ids. Check that it is configured for the old database.");
-        } else if (!isExhaustive && plan.entityIds == null) {
-            progress.warn(plugin + " may not list entities whose events were all deleted."
-                    + " Name them with withEntityIds, or verify the total with withExpectedCount.");
         }
         return List.copyOf(found);
     }

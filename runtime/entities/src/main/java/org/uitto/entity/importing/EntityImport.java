@@ -136,7 +136,7 @@ public final class EntityImport {
     }
 
     /**
-     * Imports these entities in addition to those that the read journal lists. Together they count as the complete list.
+     * Imports these entities in addition to those that the read journal lists. Together they count as the complete list. A journal other than JDBC or the embedded one needs this or {@link #withExpectedCount}, because it may not list an entity whose events were all deleted.
      *
      * @param entityIds without the prefix of the persistence ids
      */

@@ -33,7 +33,7 @@ record EventImportSource(ImportRun run, SourceJournal journal, SourceSnapshots s
         if (!store.isEmpty() && JdbcPersistenceIds.isJdbc(config, store)) {
             listed = listed.thenCompose(_ -> ids.addTable(JdbcTables::listSnapshots, store));
         }
-        return listed.thenApply(_ -> ids.checked(isJdbc || journal.isEmbedded()));
+        return listed.thenApply(_ -> ids.checked());
     }
 
     @Override

@@ -13,6 +13,7 @@ import org.apache.pekko.persistence.query.javadsl.ReadJournal;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 import org.uitto.journal.query.javadsl.SegmentReadJournal;
+import org.uitto.internal.settings.JdbcPersistenceIds;
 
 /** The journal from which entities are imported. Events come from its write plugin if that is known, and otherwise from a query. */
 final class SourceJournal {
@@ -26,7 +27,6 @@ final class SourceJournal {
     private final ActorSystem<?> system;
     private final String plugin;
     private final ReadJournal queries;
-    private final boolean isEmbedded;
     private final @Nullable SourceJournalReplayer replays;
 
     /** @throws ConfigurationException if {@code plugin} is not a read journal, or cannot do what {@code plan} needs */
@@ -44,7 +44,6 @@ final class SourceJournal {
         }
         Optional<String> embedded =
                 queries instanceof SegmentReadJournal segments ? Optional.of(segments.writePlugin()) : Optional.empty();
-        this.isEmbedded = embedded.isPresent();
         this.replays = Optional.ofNullable(plan.writeJournal)
                 .or(() -> embedded)
                 .or(() -> JdbcTables.writePluginOf(config, plugin))
@@ -61,6 +60,13 @@ final class SourceJournal {
                             : "the events of an entity")
                     + ". Name the plugin that wrote the events with withWriteJournal.");
         }
+        boolean listsAll = embedded.isPresent() || JdbcPersistenceIds.isJdbc(config, plugin);
+        if (!listsAll && plan.entityIds == null && plan.expectedCount == null) {
+            throw new ConfigurationException(describe(config, plugin)
+                    + " may not list the entities whose events were all deleted, so the import could miss them. Name them with"
+                    + " withEntityIds, with an empty list if the application deletes no events, or verify the total with"
+                    + " withExpectedCount.");
+        }
     }
 
     private static String describe(Config config, String plugin) {
@@ -74,11 +80,6 @@ final class SourceJournal {
     /** Returns the id of the read journal. */
     String plugin() {
         return plugin;
-    }
-
-    /** Returns whether this is Uitto's embedded journal, which lists an entity even if its events were all deleted. */
-    boolean isEmbedded() {
-        return isEmbedded;
     }
 
     boolean showsManifests() {

@@ -55,7 +55,7 @@ final class SourceStates {
     }
 
     /** Returns whether all persistence ids can be listed, with {@link #persistenceIds} or from the JDBC table. */
-    boolean listsIds() {
+    private boolean listsIds() {
         return isJdbc || store instanceof DurableStateStorePagedPersistenceIdsQuery;
     }
 

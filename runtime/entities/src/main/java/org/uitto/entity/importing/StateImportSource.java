@@ -33,7 +33,7 @@ final class StateImportSource implements ImportSource {
         CompletionStage<?> listed = states.isJdbc()
                 ? ids.addTable(JdbcTables::listStates, states.plugin())
                 : ids.addAll(states.persistenceIds());
-        return listed.thenApply(_ -> ids.checked(states.listsIds())).thenCompose(this::withImportedEarlier);
+        return listed.thenApply(_ -> ids.checked()).thenCompose(this::withImportedEarlier);
     }
 
     /** Adds the entities that an earlier run imported, because a store may remove a deleted state without a trace. */

@@ -58,7 +58,7 @@ class EntityImportTest {
     }
 
     private EntityImport wallets() {
-        return EntityImport.of(system, Wallet.KEY, PLUGIN);
+        return EntityImport.of(system, Wallet.KEY, PLUGIN).withEntityIds(List.of());
     }
 
     private static <T> T joined(CompletionStage<T> stage) throws Exception {
@@ -269,20 +269,20 @@ class EntityImportTest {
 
     @Tag("thorough")
     @Test
-    void warnsThatAPluginMayNotListAllEntities() throws Exception {
+    void refusesAPluginThatMayNotListAllEntities() throws Exception {
         journal.write("Wallet|anna", (Object[]) paid(1));
         journal.write("Wallet|unlisted", (Object[]) paid(2));
         journal.hide("Wallet|unlisted");
 
-        ImportOutcome unverified = joined(wallets().run());
-        ImportOutcome counted = joined(wallets().withExpectedCount(2).run());
+        EntityImport unverified = EntityImport.of(system, Wallet.KEY, PLUGIN);
+        String refusal = assertThrows(ConfigurationException.class, unverified::run).toString();
+        ImportOutcome counted = joined(unverified.withExpectedCount(2).run());
         ImportOutcome listed = joined(wallets()
                 .withEntityIds(List.of("anna", "unlisted"))
                 .withExpectedCount(2)
                 .run());
 
-        assertFalse(unverified.isComplete());
-        assertTrue(unverified.toString().contains("may not list entities"), unverified::toString);
+        assertTrue(refusal.contains("may not list the entities") && refusal.contains("withEntityIds"), refusal);
         assertEquals(1, counted.skipped());
         assertTrue(counted.toString().contains("2 entities were expected, but 1 were found"), counted::toString);
         assertEquals(complete(2, 1), listed);

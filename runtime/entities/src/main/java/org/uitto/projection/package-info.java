@@ -1,5 +1,5 @@
 /**
- * Committed events as a source for Pekko Projections. Needs {@code pekko-projection-core} on the class path, which
+ * Committed events as a source for Pekko Projections, and the fencing of JDBC projections. Needs {@code pekko-projection-core} or {@code pekko-projection-jdbc} on the class path, which
  * {@code uitto-runtime} does not bring in.
  */
 @NullMarked

@@ -7,9 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,7 +33,6 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.PersistenceQuery;
@@ -44,7 +40,6 @@ import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.projection.ProjectionBehavior;
 import org.apache.pekko.projection.ProjectionId;
 import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
-import org.apache.pekko.projection.jdbc.JdbcSession;
 import org.apache.pekko.projection.jdbc.javadsl.JdbcHandler;
 import org.apache.pekko.projection.jdbc.javadsl.JdbcProjection;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -66,6 +61,7 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.events.EventsGoneException;
 import org.uitto.internal.testing.OneNode;
 import org.uitto.projection.EventProvider;
+import org.uitto.projection.H2Session;
 import org.uitto.query.Meter.Reading;
 import org.uitto.query.Meter.Submit;
 import org.uitto.query.javadsl.ReplicatedReadJournal;
@@ -347,8 +343,8 @@ class ReadJournalTest {
 
     private Behavior<ProjectionBehavior.Command> projection(
             String tag,
-            Supplier<Session> sessions,
-            JdbcHandler<org.apache.pekko.projection.eventsourced.EventEnvelope<Reading>, Session> handler) {
+            Supplier<H2Session> sessions,
+            JdbcHandler<org.apache.pekko.projection.eventsourced.EventEnvelope<Reading>, H2Session> handler) {
         return ProjectionBehavior.create(JdbcProjection.exactlyOnce(
                 ProjectionId.of("totals", tag),
                 EventSourcedProvider.<Reading>eventsByTag(system, ReplicatedReadJournal.Identifier(), tag),
@@ -364,10 +360,10 @@ class ReadJournalTest {
         start("pekko.loglevel = OFF");
         submitToBothTypes();
         String url = "jdbc:h2:mem:" + UUID.randomUUID();
-        Supplier<Session> sessions = () -> Session.open(url);
+        Supplier<H2Session> sessions = () -> H2Session.open(url);
         BlockingQueue<Integer> handled = new LinkedBlockingQueue<>();
         AtomicInteger calls = new AtomicInteger();
-        JdbcHandler<org.apache.pekko.projection.eventsourced.EventEnvelope<Reading>, Session> handler =
+        JdbcHandler<org.apache.pekko.projection.eventsourced.EventEnvelope<Reading>, H2Session> handler =
                 JdbcHandler.fromFunction((_, envelope) -> {
                     if (calls.incrementAndGet() % 5 == 0) {
                         throw new IllegalStateException("expected");
@@ -375,7 +371,7 @@ class ReadJournalTest {
                     handled.add(envelope.event().value());
                 });
 
-        Session keepsTheDatabase = sessions.get();
+        H2Session keepsTheDatabase = sessions.get();
         get(JdbcProjection.createTablesIfNotExists(sessions, system));
         ShardedDaemonProcess.get(system)
                 .init(
@@ -402,7 +398,7 @@ class ReadJournalTest {
     void projectionsAndQueriesFollowSplits() throws Exception {
         start("pekko.loglevel = OFF, uitto.events.max-offset-length = 50");
         String url = "jdbc:h2:mem:" + UUID.randomUUID();
-        Supplier<Session> sessions = () -> Session.open(url);
+        Supplier<H2Session> sessions = () -> H2Session.open(url);
         BlockingQueue<org.apache.pekko.projection.eventsourced.EventEnvelope<Reading>> handled =
                 new LinkedBlockingQueue<>();
         AtomicInteger calls = new AtomicInteger();
@@ -413,7 +409,7 @@ class ReadJournalTest {
                     }
                     handled.add(envelope);
                 }));
-        Session keepsTheDatabase = sessions.get();
+        H2Session keepsTheDatabase = sessions.get();
         get(JdbcProjection.createTablesIfNotExists(sessions, system));
         system.systemActorOf(projection, "projection", Props.empty());
         List<String> ids = List.of(idIn(100), idIn(750), idIn(850), idIn(950));
@@ -460,38 +456,6 @@ class ReadJournalTest {
                 .filter(id -> GAS.sliceOf(id) == slice)
                 .findFirst()
                 .orElseThrow();
-    }
-
-    private record Session(Connection connection) implements JdbcSession {
-        static Session open(String url) {
-            try {
-                Connection connection = DriverManager.getConnection(url);
-                connection.setAutoCommit(false);
-                return new Session(connection);
-            } catch (SQLException e) {
-                throw new IllegalStateException(e);
-            }
-        }
-
-        @Override
-        public <Result> Result withConnection(Function<Connection, Result> work) throws Exception {
-            return work.apply(connection);
-        }
-
-        @Override
-        public void commit() throws SQLException {
-            connection.commit();
-        }
-
-        @Override
-        public void rollback() throws SQLException {
-            connection.rollback();
-        }
-
-        @Override
-        public void close() throws SQLException {
-            connection.close();
-        }
     }
 
     /** A single replicated actor, whose events have no stored sequence numbers. */

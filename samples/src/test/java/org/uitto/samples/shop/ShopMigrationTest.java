@@ -23,10 +23,15 @@ class ShopMigrationTest {
     }
 
     @Test
-    void theProjectionNamesAnotherReadJournal() throws IOException {
+    void theProjectionNamesAnotherReadJournalAndIsFenced() throws IOException {
         assertEquals(
                 withoutImports(forPekko("PopularityProjection")).stream()
                         .map(line -> line.replace("JdbcReadJournal.Identifier()", "ReplicatedReadJournal.Identifier()"))
+                        .flatMap(line -> Stream.of(line.replace(
+                                        " () -> handlers.apply(tag);",
+                                        "\n" + " ".repeat(16)
+                                                + "() -> new FencedHandler<>(id, sessions, handlers.apply(tag));")
+                                .split("\n", -1)))
                         .toList(),
                 withoutImports(forUitto("main", "PopularityProjection")));
     }

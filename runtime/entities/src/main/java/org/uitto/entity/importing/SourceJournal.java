@@ -12,8 +12,8 @@ import org.apache.pekko.persistence.query.javadsl.CurrentPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.javadsl.ReadJournal;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
-import org.uitto.journal.query.javadsl.SegmentReadJournal;
 import org.uitto.internal.settings.JdbcPersistenceIds;
+import org.uitto.journal.query.javadsl.SegmentReadJournal;
 
 /** The journal from which entities are imported. Events come from its write plugin if that is known, and otherwise from a query. */
 final class SourceJournal {

@@ -1,7 +1,6 @@
 package org.uitto.entity.importing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -275,7 +274,8 @@ class EntityImportTest {
         journal.hide("Wallet|unlisted");
 
         EntityImport unverified = EntityImport.of(system, Wallet.KEY, PLUGIN);
-        String refusal = assertThrows(ConfigurationException.class, unverified::run).toString();
+        String refusal =
+                assertThrows(ConfigurationException.class, unverified::run).toString();
         ImportOutcome counted = joined(unverified.withExpectedCount(2).run());
         ImportOutcome listed = joined(wallets()
                 .withEntityIds(List.of("anna", "unlisted"))

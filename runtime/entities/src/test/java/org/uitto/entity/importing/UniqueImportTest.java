@@ -41,7 +41,8 @@ class UniqueImportTest {
             "a");
     private final ActorSystem<Void> system = cluster.startNode("a");
     private final ClusterSharding sharding = ClusterSharding.get(system);
-    private final EntityImport wallets = EntityImport.of(system, Wallet.KEY, "old-book").withEntityIds(List.of());
+    private final EntityImport wallets =
+            EntityImport.of(system, Wallet.KEY, "old-book").withEntityIds(List.of());
 
     @BeforeEach
     void start() {

@@ -1,8 +1,10 @@
 package org.uitto.samples.shop;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.persistence.query.Offset;
@@ -12,9 +14,11 @@ import org.apache.pekko.projection.ProjectionId;
 import org.apache.pekko.projection.eventsourced.EventEnvelope;
 import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
 import org.apache.pekko.projection.javadsl.SourceProvider;
+import org.apache.pekko.projection.jdbc.javadsl.JdbcHandler;
 import org.apache.pekko.projection.jdbc.javadsl.JdbcProjection;
 import org.uitto.daemon.ShardedDaemonProcess;
 import org.uitto.daemon.ShardedDaemonProcessSettings;
+import org.uitto.projection.FencedHandler;
 import org.uitto.query.javadsl.ReplicatedReadJournal;
 
 /** Runs one projection per cart tag, each on one node of the cluster. Every event is applied exactly once. */
@@ -43,12 +47,11 @@ public final class PopularityProjection {
             ActorSystem<?> system, DataSource database, Function<String, PopularityHandler> handlers, String tag) {
         SourceProvider<Offset, EventEnvelope<Cart.Event>> events =
                 EventSourcedProvider.eventsByTag(system, READ_JOURNAL, tag);
-        return JdbcProjection.groupedWithin(
-                        ProjectionId.of("popularity", tag),
-                        events,
-                        () -> new Transaction(database),
-                        () -> handlers.apply(tag),
-                        system)
+        ProjectionId id = ProjectionId.of("popularity", tag);
+        Supplier<Transaction> sessions = () -> new Transaction(database);
+        Supplier<JdbcHandler<List<EventEnvelope<Cart.Event>>, Transaction>> handler =
+                () -> new FencedHandler<>(id, sessions, handlers.apply(tag));
+        return JdbcProjection.groupedWithin(id, events, sessions, handler, system)
                 .withGroup(500, Duration.ofMillis(10));
     }
 }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
@@ -204,6 +205,28 @@ class RecordMomentTest {
         String message =
                 assertThrows(ReplicationException.Rejected.class, notes::all).toString();
         assertTrue(message.contains("Note \"empty\""), message);
+    }
+
+    @Test
+    void listsSkipFailedRowsAlsoOfATypeWhoseFactoryRefusesMostIds() {
+        start("heap");
+        List.of("n0", "n1", "n2").forEach(id -> join(records(NOTE).create(id, new Note("text"))));
+        cluster.stopAll();
+        system = cluster.startAll(List.of());
+        View<Note, Done> byId = View.of(NOTE, "by-id", 1, (id, _) -> List.of(View.row(Key.of(2 / Integer.parseInt(id.substring(1))))));
+        ClusterSharding.get(system).init(Entity.of(NOTE, context -> {
+            if (!context.getEntityId().matches("n[0-2]")) {
+                throw new IllegalArgumentException("No such note");
+            }
+            return new RecordBehavior<Note>(context) {};
+        }).withViews(byId));
+        var notes = records(NOTE).blocking();
+        Set<String> skipped = ConcurrentHashMap.newKeySet();
+
+        assertEquals(List.of("n2", "n1"), List.copyOf(notes.list(notes.query(byId).skipFailed(skipped::addAll)).keySet()));
+        assertEquals(Set.of("n0"), skipped);
+        assertThrows(ReplicationException.ViewUnavailable.class, () -> notes.list(notes.query(byId)));
+        assertEquals(Set.of("n0", "n1", "n2"), notes.all().keySet());
     }
 
     @ParameterizedTest

@@ -2,11 +2,13 @@ package org.uitto.entity;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -20,18 +22,17 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.InternalApi;
 import org.slf4j.LoggerFactory;
 import org.uitto.Raft;
-import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.internal.host.EntityCommands;
 import org.uitto.entity.internal.host.EntityInspector;
+import org.uitto.entity.internal.query.HeldReader;
+import org.uitto.entity.internal.query.PagedRecordReader;
+import org.uitto.entity.internal.query.ViewReader;
 import org.uitto.entity.internal.routing.EntityIdPager;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.routing.SharedLogSettings;
-import org.uitto.entity.internal.routing.ViewReader;
-import org.uitto.entity.internal.scan.EntityScan;
 import org.uitto.entity.internal.unique.ConstraintGate;
 import org.uitto.entity.internal.unique.UniqueClient;
-import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.InvalidArgumentException;
@@ -259,11 +260,9 @@ public final class ClusterSharding implements Extension {
     }
 
     /**
-     * Reads many records from one moment of each group. Prefer {@code Records.list} and {@code Records.all}, which are
-     * faster for a short result, and start again if a node fails meanwhile.
+     * Reads records from one moment of each group. {@code Records.list} and {@code Records.all} are its typed forms.
      *
      * @param query selects and orders the records; empty for all, in the order of their ids
-     * @throws IllegalStateException if the query has {@code skip} or {@code skipFailed}
      */
     public CompletionStage<Map<String, Object>> readRecords(
             EntityTypeKey<?> typeKey, Optional<ViewQuery<?>> query, Duration timeout) {
@@ -271,14 +270,46 @@ public final class ClusterSharding implements Extension {
             throw new InvalidArgumentException("The records of " + typeKey.name() + " cannot list the "
                     + query.get().view());
         }
-        return CompletionStageConverter.of(
-                system,
-                new EntityScan(this::groupsOf, List.of(typeKey))
-                        .records(
-                                query.map(own -> own.view().name()).orElse(""),
-                                query.map(own -> own.view().version()).orElse(0),
-                                query.map(ViewQuery::rangeInTransaction).orElse(ViewRange.ALL),
-                                timeout));
+        return query.isPresent()
+                ? orBeforeUpgrade(query.get().records(timeout), typeKey, timeout, paged -> paged.list(query.get()))
+                : orBeforeUpgrade(
+                        new HeldReader(groupsOf(typeKey), typeKey).all(timeout),
+                        typeKey,
+                        timeout,
+                        PagedRecordReader::all);
+    }
+
+    /**
+     * Reads those of some records that exist, in the order of {@code ids} and from one moment of each group. {@code
+     * Records.getAll} is its typed form.
+     *
+     * @throws IllegalArgumentException if an id is invalid, or there are more than 1,000
+     */
+    public CompletionStage<Map<String, Object>> getRecords(
+            EntityTypeKey<?> typeKey, Collection<String> ids, Duration timeout) {
+        if (ids.size() > MAX_PAGE) {
+            throw new InvalidArgumentException(
+                    "getAll takes at most " + MAX_PAGE + " ids, not " + ids.size() + ". Read them in pages");
+        }
+        List<String> different = ids.stream().distinct().toList();
+        different.forEach(id -> entityRefFor(typeKey, id)); // Refuses an invalid id at once.
+        return different.isEmpty()
+                ? CompletableFuture.completedFuture(Map.of())
+                : orBeforeUpgrade(
+                        new HeldReader(groupsOf(typeKey), typeKey).getAll(different, timeout),
+                        typeKey,
+                        timeout,
+                        paged -> paged.getAll(different));
+    }
+
+    private CompletionStage<Map<String, Object>> orBeforeUpgrade(
+            CompletionStage<Optional<Map<String, Object>>> ofOneMoment,
+            EntityTypeKey<?> typeKey,
+            Duration timeout,
+            Function<PagedRecordReader, CompletionStage<Map<String, Object>>> paged) {
+        return ofOneMoment.thenCompose(found -> found.isPresent()
+                ? CompletableFuture.completedFuture(found.get())
+                : paged.apply(new PagedRecordReader(system, typeKey, timeout)));
     }
 
     /**

@@ -19,7 +19,7 @@ import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.StageFailures;
-import org.uitto.entity.internal.routing.ViewReader;
+import org.uitto.entity.internal.query.ViewReader;
 import org.uitto.entity.internal.view.KeyCodec;
 import org.uitto.entity.internal.view.ViewKeys;
 import org.uitto.entity.internal.view.ViewRange;
@@ -187,13 +187,8 @@ public final class ViewQuery<Value> {
         return range;
     }
 
-    /**
-     * Reads the records of the selected rows; empty before protocol version 9. Not for users.
-     *
-     * @hidden
-     */
-    @InternalApi
-    public CompletionStage<Optional<Map<String, Object>>> records(Duration timeout) {
+    /** Reads the records of the selected rows; empty before protocol version 9. */
+    CompletionStage<Optional<Map<String, Object>>> records(Duration timeout) {
         return reader.records(range, skipCount, options, timeout);
     }
 

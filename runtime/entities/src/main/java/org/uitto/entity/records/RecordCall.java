@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
-import java.util.Collections;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -129,22 +127,6 @@ final class RecordCall<T, Result> {
         EntityRef<RecordCommand<T>> ref = ClusterSharding.get(system).entityRefFor(typeKey, id);
         return onExecutor(ref.<Current<T>>read(Consistency.linearizable(), Get::new, options.timeout()))
                 .thenApply(Current::value);
-    }
-
-    /**
-     * Returns the result of a read of several records.
-     *
-     * @param ofOneMoment empty before protocol version 9
-     */
-    @SuppressWarnings("unchecked") // The states of this type are records.
-    CompletionStage<Map<String, T>> records(
-            CompletionStage<Optional<Map<String, Object>>> ofOneMoment,
-            Function<PagedRecordReader<T>, CompletionStage<Map<String, T>>> beforeUpgrade) {
-        return onExecutor(ofOneMoment)
-                .thenCompose(found -> found.isPresent()
-                        ? completedFuture((Map<String, T>) found.get())
-                        : beforeUpgrade.apply(new PagedRecordReader<>(this)))
-                .thenApply(Collections::unmodifiableMap);
     }
 
     /** Starts again if the owner has given up the key between the two reads. */

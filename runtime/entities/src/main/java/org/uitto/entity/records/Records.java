@@ -4,7 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,7 +23,6 @@ import org.uitto.entity.Key;
 import org.uitto.entity.Unique;
 import org.uitto.entity.View;
 import org.uitto.entity.ViewQuery;
-import org.uitto.entity.internal.routing.HeldReader;
 import org.uitto.entity.records.RecordCall.Options;
 import org.uitto.entity.records.RecordCommand.Create;
 import org.uitto.entity.records.RecordCommand.Delete;
@@ -130,15 +129,7 @@ public final class Records<T> {
 
     /** Reads up to {@value #MAX_IDS} records, and returns those that exist, in the order of {@code ids}. It sees one moment of each group. */
     public CompletionStage<Map<String, T>> getAll(Collection<String> ids) {
-        if (ids.size() > MAX_IDS) {
-            throw new InvalidArgumentException(
-                    "getAll takes at most " + MAX_IDS + " ids, not " + ids.size() + ". Read them in pages");
-        }
-        List<String> different = ids.stream().distinct().toList();
-        different.forEach(this::refFor); // Refuses an invalid id at once.
-        return read(call -> different.isEmpty()
-                ? completedFuture(Map.of())
-                : call.records(heldReader().getAll(different, options.timeout()), paged -> paged.getAll(different)));
+        return typed(ClusterSharding.get(system).getRecords(typeKey, ids, options.timeout()));
     }
 
     /**
@@ -147,22 +138,18 @@ public final class Records<T> {
      *
      * @throws IllegalArgumentException if the view belongs to another type
      */
-    @SuppressWarnings("unchecked") // The states of this type are records.
     public CompletionStage<Map<String, T>> list(ViewQuery<?> query) {
-        View<T, ?> view = (View<T, ?>) query.view();
-        if (!view.typeKey().equals(typeKey)) {
-            throw new IllegalArgumentException("The records of " + typeKey.name() + " cannot list the " + view);
-        }
-        return read(call -> call.records(query.records(options.timeout()), paged -> paged.list(view, query)));
+        return typed(ClusterSharding.get(system).readRecords(typeKey, Optional.of(query), options.timeout()));
     }
 
     /** Reads all records, in the order of their ids as strings. As for {@link #list}, they are from one moment of each group, and must fit in memory and the timeout. */
     public CompletionStage<Map<String, T>> all() {
-        return read(call -> call.records(heldReader().all(options.timeout()), PagedRecordReader::all));
+        return typed(ClusterSharding.get(system).readRecords(typeKey, Optional.empty(), options.timeout()));
     }
 
-    private HeldReader heldReader() {
-        return ClusterSharding.get(system).groupsOf(typeKey).heldReader();
+    @SuppressWarnings("unchecked") // The states of this type are records.
+    private CompletionStage<Map<String, T>> typed(CompletionStage<Map<String, Object>> records) {
+        return read(_ -> records.thenApply(found -> Collections.unmodifiableMap((Map<String, T>) found)));
     }
 
     /** Reads the record that has a unique key. */

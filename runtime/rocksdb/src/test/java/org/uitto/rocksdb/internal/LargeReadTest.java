@@ -334,9 +334,10 @@ class LargeReadTest {
                             .size());
 
             NotebookCluster.init(cluster.system("a"), NotebookCluster.PLAIN);
+            NotebookCluster.add(cluster.system("a"), NotebookCluster.PLAIN, "anna", "secret");
             assertFails(
                     ReplicationException.Rejected.class,
-                    "not one of records",
+                    "it is not a record",
                     sharding.readRecords(NotebookCluster.key(NotebookCluster.PLAIN), Optional.empty(), TIMEOUT));
         }
     }

@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,6 +34,7 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Key;
 import org.uitto.entity.View;
 import org.uitto.entity.internal.routing.EntityNode;
+import org.uitto.entity.internal.scan.EntityScan;
 import org.uitto.entity.internal.scan.ScanMessage;
 import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.entity.records.RecordBehavior;
@@ -213,17 +213,23 @@ class RecordMomentTest {
         List.of("n0", "n1", "n2").forEach(id -> join(records(NOTE).create(id, new Note("text"))));
         cluster.stopAll();
         system = cluster.startAll(List.of());
-        View<Note, Done> byId = View.of(NOTE, "by-id", 1, (id, _) -> List.of(View.row(Key.of(2 / Integer.parseInt(id.substring(1))))));
-        ClusterSharding.get(system).init(Entity.of(NOTE, context -> {
-            if (!context.getEntityId().matches("n[0-2]")) {
-                throw new IllegalArgumentException("No such note");
-            }
-            return new RecordBehavior<Note>(context) {};
-        }).withViews(byId));
+        View<Note, Done> byId =
+                View.of(NOTE, "by-id", 1, (id, _) -> List.of(View.row(Key.of(2 / Integer.parseInt(id.substring(1))))));
+        ClusterSharding.get(system)
+                .init(Entity.of(NOTE, context -> {
+                            if (!context.getEntityId().matches("n[0-2]")) {
+                                throw new IllegalArgumentException("No such note");
+                            }
+                            return new RecordBehavior<Note>(context) {};
+                        })
+                        .withViews(byId));
         var notes = records(NOTE).blocking();
         Set<String> skipped = ConcurrentHashMap.newKeySet();
 
-        assertEquals(List.of("n2", "n1"), List.copyOf(notes.list(notes.query(byId).skipFailed(skipped::addAll)).keySet()));
+        assertEquals(
+                List.of("n2", "n1"),
+                List.copyOf(notes.list(notes.query(byId).skipFailed(skipped::addAll))
+                        .keySet()));
         assertEquals(Set.of("n0"), skipped);
         assertThrows(ReplicationException.ViewUnavailable.class, () -> notes.list(notes.query(byId)));
         assertEquals(Set.of("n0", "n1", "n2"), notes.all().keySet());
@@ -255,11 +261,10 @@ class RecordMomentTest {
         assertTrue(isOpened.stream().map(NotebookCluster::join).toList().contains(false), "The limit was reached");
 
         IntStream.range(0, 3).forEach(i -> assertEquals(3, join(read(i, ids)).size()));
+        var scan = new EntityScan(ClusterSharding.get(system)::groupsOf, List.of(ACCOUNT));
         Waiting.waitAtMost(Duration.ofSeconds(20))
                 .ignoreExceptions()
-                .until(() -> join(ClusterSharding.get(system).readRecords(ACCOUNT, Optional.empty(), TIMEOUT))
-                                .size()
-                        == 3);
+                .until(() -> join(scan.records("", 0, ViewRange.ALL, TIMEOUT)).size() == 3);
     }
 
     @Test

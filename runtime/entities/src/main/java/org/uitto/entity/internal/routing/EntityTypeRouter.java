@@ -58,7 +58,6 @@ public final class EntityTypeRouter {
     private final EntityTypeKey<?> key;
     private final Function<Object, @Nullable String> routingIds;
     private final LayoutReader reader;
-    private final HeldReader heldReader;
     private final CommandRouter router;
 
     /** The first query while it is in progress; null before it, and after it has failed. */
@@ -70,6 +69,7 @@ public final class EntityTypeRouter {
     private volatile List<Long> coveredDirectCounts = List.of();
 
     private volatile @Nullable Gate gate;
+    private volatile boolean hasNinthVersion;
     private boolean isChecking;
     private CompletableFuture<GroupLayout> endOfCopy = completedFuture(GroupLayout.of(0));
     private @Nullable ActorRef<Object> extractingHost;
@@ -85,7 +85,6 @@ public final class EntityTypeRouter {
         this.node = node;
         this.key = key;
         this.reader = new LayoutReader(node, key);
-        this.heldReader = new HeldReader(this, node, key);
         TransactionScope outer = TransactionScope.OUTSIDE.enter(); // A procedure may be the first to use the type.
         try {
             node.ref(key.group());
@@ -103,8 +102,13 @@ public final class EntityTypeRouter {
         return reader;
     }
 
-    public HeldReader heldReader() {
-        return heldReader;
+    /** Returns whether all groups are known to have protocol version 9. */
+    public boolean hasNinthVersion() {
+        return hasNinthVersion;
+    }
+
+    public void onNinthVersion() {
+        hasNinthVersion = true;
     }
 
     /** Returns a reference that accepts commands for all entities of the type. */
@@ -326,7 +330,7 @@ public final class EntityTypeRouter {
     }
 
     /** Returns the level of a read in one group. */
-    static Consistency consistencyIn(GroupLayout known, int owner, Consistency level) {
+    public static Consistency consistencyIn(GroupLayout known, int owner, Consistency level) {
         if (!(level instanceof Consistency.After after)) {
             return level;
         }

@@ -1,4 +1,4 @@
-package org.uitto.entity.internal.routing;
+package org.uitto.entity.internal.query;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
@@ -27,6 +27,8 @@ import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Status;
+import org.uitto.entity.internal.routing.EntityNode;
+import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.scan.ChunkReader;
 import org.uitto.entity.internal.scan.ListedRecord;
 import org.uitto.entity.internal.scan.ScanMessage;
@@ -50,12 +52,9 @@ public final class HeldReader {
     private final EntityNode node;
     private final EntityTypeKey<?> key;
 
-    /** Whether all groups are known to have protocol version 9. */
-    private volatile boolean isSupported;
-
-    HeldReader(EntityTypeRouter router, EntityNode node, EntityTypeKey<?> key) {
+    public HeldReader(EntityTypeRouter router, EntityTypeKey<?> key) {
         this.router = router;
-        this.node = node;
+        this.node = router.node();
         this.key = key;
     }
 
@@ -160,7 +159,7 @@ public final class HeldReader {
     /** Runs a read if all groups have protocol version 9. Until that is known, it asks them with a request of version 8. */
     <T> CompletionStage<Optional<T>> ifSupported(
             GroupLayout layout, Consistency level, Deadline deadline, Supplier<CompletionStage<T>> read) {
-        if (isSupported) {
+        if (router.hasNinthVersion()) {
             return read.get().thenApply(Optional::of);
         }
         return StageResults.all(layout.ranges().stream()
@@ -171,7 +170,7 @@ public final class HeldReader {
                     if (replies.contains(false)) {
                         return completedFuture(Optional.empty());
                     }
-                    isSupported = true;
+                    router.onNinthVersion();
                     return read.get().thenApply(Optional::of);
                 });
     }

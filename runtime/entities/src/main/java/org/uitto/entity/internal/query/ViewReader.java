@@ -1,4 +1,4 @@
-package org.uitto.entity.internal.routing;
+package org.uitto.entity.internal.query;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +15,7 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.View;
 import org.uitto.entity.ViewPage;
 import org.uitto.entity.ViewRow;
+import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.scan.ListedRecord;
 import org.uitto.entity.internal.view.KeyCodec;
 import org.uitto.entity.internal.view.ViewCursor;

@@ -1,4 +1,4 @@
-package org.uitto.entity.internal.routing;
+package org.uitto.entity.internal.query;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -8,6 +8,7 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.GroupLayout;
+import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.scan.ChunkReader;
 import org.uitto.failure.internal.Backoff;
 import org.uitto.internal.admin.Deadline;

@@ -1,4 +1,4 @@
-package org.uitto.entity.internal.routing;
+package org.uitto.entity.internal.query;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.uitto.entity.internal.view.ExtendedViewRequest.NOT_DISTINCT;
@@ -27,6 +27,8 @@ import org.uitto.concurrent.internal.StageResults;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.GroupLayout;
+import org.uitto.entity.internal.routing.EntityNode;
+import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.scan.ListedRecord;
 import org.uitto.entity.internal.scan.ScanMessage.CountRows;
 import org.uitto.entity.internal.scan.ScanMessage.ListRecords;
@@ -109,7 +111,7 @@ final class ViewAttempt {
             ViewReader.Options options,
             Deadline deadline) {
         this.node = router.node();
-        this.held = router.heldReader();
+        this.held = new HeldReader(router, key);
         this.key = key;
         this.name = name;
         this.version = version;

@@ -1,5 +1,13 @@
 package org.uitto.samples.journals;
 
+import org.junit.jupiter.api.Test;
+import org.apache.pekko.actor.ActorSystem;
+import java.util.stream.Stream;
+import java.util.concurrent.CompletionException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.Config;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -41,6 +49,24 @@ final class PostgresqlJournalTest extends OtherJournalTest {
 
     private static PostgresqlServer server() {
         return Objects.requireNonNull(started);
+    }
+
+    @Test
+    void refusesAServerWithoutFsync() throws IOException, InterruptedException {
+        try (PostgresqlServer unsafe = PostgresqlServer.start(PostgresqlServer.programs().orElseThrow(), "fsync = off")) {
+            unsafe.createDatabase("example-a");
+            Config settings = ConfigFactory.load(ConfigFactory.parseString("""
+                    %s
+                    uitto { cluster = example, node = a }
+                    uitto-postgresql.server = "%s"
+                    """.formatted(include("journal-postgresql.conf"), unsafe.address())));
+
+            Throwable failure = assertThrows(
+                    CompletionException.class, () -> DeletingWriter.run(ActorSystem.create("unsafe", settings)));
+
+            String causes = Stream.iterate(failure, Objects::nonNull, Throwable::getCause).toList().toString();
+            assertTrue(causes.contains("has fsync = off") && causes.contains("Set fsync = on"), causes);
+        }
     }
 
     @Override

@@ -245,18 +245,35 @@ public final class EntityErasure {
     /**
      * Waits until no member has an erased entity on its disk any more.
      *
-     * @return the status as soon as no member is outstanding, or else the last one before the timeout; check
-     *     {@link ErasureStatus#isComplete()}. Fails like {@link #status} if there was none
+     * @return the status, which is complete. Fails with a {@link TimeoutException} that names the outstanding members, or with an
+     *     {@link IllegalStateException} if the entity was never erased. The erasure continues after a timeout; {@link #status} reports its progress
      * @throws IllegalArgumentException if the id is empty or too long
      */
     public CompletionStage<ErasureStatus> awaitCompletion(EntityTypeKey<?> typeKey, String entityId, Duration timeout) {
         ShardingEnvelope.checkId(entityId);
+        return awaitCompletion(typeKey, entityId, timeout, _ -> {});
+    }
+
+    private CompletionStage<ErasureStatus> awaitCompletion(
+            EntityTypeKey<?> typeKey, String entityId, Duration timeout, Consumer<String> onGroup) {
         return poll(
-                typeKey,
-                Optional.of(entityId),
-                timeout,
-                status -> status.outstanding().isEmpty(),
-                _ -> {});
+                        typeKey,
+                        Optional.of(entityId),
+                        timeout,
+                        status -> status.outstanding().isEmpty(),
+                        onGroup)
+                .thenCompose(status -> {
+                    if (status.isComplete()) {
+                        return CompletableFuture.completedFuture(status);
+                    }
+                    String entity = typeKey.name() + " \"" + entityId + "\"";
+                    return CompletableFuture.failedFuture(
+                            status.isErased()
+                                    ? new TimeoutException(
+                                            "The erasure of " + entity + " still waits for " + status.outstanding()
+                                                    + ". It continues, so wait again or query its status.")
+                                    : new IllegalStateException(entity + " was never erased. Call erase first."));
+                });
     }
 
     /**
@@ -273,23 +290,12 @@ public final class EntityErasure {
         ShardingEnvelope.checkId(entityId);
         Deadline deadline = Deadline.in(system, timeout);
         Set<String> groups = ConcurrentHashMap.newKeySet();
-        return poll(
+        return awaitCompletion(
                         typeKey,
-                        Optional.of(entityId),
+                        entityId,
                         timeout,
-                        status -> status.outstanding().isEmpty(),
                         group -> groups.add(node.logOf(group).orElse(group)))
-                .thenCompose(status -> {
-                    if (status.isComplete()) {
-                        return node.operations().backups().awaitExpiry(groups, deadline.remaining());
-                    }
-                    String entity = typeKey.name() + " \"" + entityId + "\"";
-                    return CompletableFuture.failedFuture(
-                            status.isErased()
-                                    ? new TimeoutException("The erasure of " + entity + " still waits for "
-                                            + status.outstanding() + ".")
-                                    : new IllegalStateException(entity + " was never erased. Call erase first."));
-                });
+                .thenCompose(_ -> node.operations().backups().awaitExpiry(groups, deadline.remaining()));
     }
 
     /** Repeats a query until its result is final, and also after a failure, such as during an election. Passes each queried group to {@code onGroup}. */

@@ -234,7 +234,10 @@ class ErasureTest {
         takeSnapshot("a");
         start("a");
         joined(erasure().status(Notebook.KEY, PATIENCE));
-        ErasureStatus held = joined(erasure().awaitCompletion(Notebook.KEY, "ann", Duration.ofSeconds(4)));
+        assertThrows(
+                ExecutionException.class,
+                () -> joined(erasure().awaitCompletion(Notebook.KEY, "ann", Duration.ofSeconds(4))));
+        ErasureStatus held = joined(erasure().status(Notebook.KEY, "ann", PATIENCE));
         assertEquals(
                 List.of(new ErasureStatus.Outstanding(
                         GROUP, "a", "it keeps a copy until the split of " + GROUP + " is done")),

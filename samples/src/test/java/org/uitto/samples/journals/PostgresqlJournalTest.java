@@ -1,15 +1,11 @@
 package org.uitto.samples.journals;
 
-import org.junit.jupiter.api.Test;
-import org.apache.pekko.actor.ActorSystem;
-import java.util.stream.Stream;
-import java.util.concurrent.CompletionException;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.Config;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -18,10 +14,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** The Raft log in PostgreSQL, with one database per node. The nodes share a server to keep the test cheap. */
 @Tag("thorough")
@@ -53,9 +53,11 @@ final class PostgresqlJournalTest extends OtherJournalTest {
 
     @Test
     void refusesAServerWithoutFsync() throws IOException, InterruptedException {
-        try (PostgresqlServer unsafe = PostgresqlServer.start(PostgresqlServer.programs().orElseThrow(), "fsync = off")) {
+        try (PostgresqlServer unsafe =
+                PostgresqlServer.start(PostgresqlServer.programs().orElseThrow(), "fsync = off")) {
             unsafe.createDatabase("example-a");
-            Config settings = ConfigFactory.load(ConfigFactory.parseString("""
+            Config settings = ConfigFactory.load(
+                    ConfigFactory.parseString("""
                     %s
                     uitto { cluster = example, node = a }
                     uitto-postgresql.server = "%s"
@@ -64,7 +66,9 @@ final class PostgresqlJournalTest extends OtherJournalTest {
             Throwable failure = assertThrows(
                     CompletionException.class, () -> DeletingWriter.run(ActorSystem.create("unsafe", settings)));
 
-            String causes = Stream.iterate(failure, Objects::nonNull, Throwable::getCause).toList().toString();
+            String causes = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                    .toList()
+                    .toString();
             assertTrue(causes.contains("has fsync = off") && causes.contains("Set fsync = on"), causes);
         }
     }

@@ -94,8 +94,10 @@ public final class EraseCommand extends ClusterCommand {
             }
         }
         try {
-
-            ErasureStatus status = (yes ? erasure.awaitCompletion(key, id, wait) : erasure.status(key, id, timeout))
+            ErasureStatus status = (yes
+                            ? erasure.awaitCompletion(key, id, wait)
+                                    .exceptionallyCompose(_ -> erasure.status(key, id, timeout))
+                            : erasure.status(key, id, timeout))
                     .toCompletableFuture()
                     .join();
             if (status.isComplete()) {

@@ -169,10 +169,7 @@ final class RecordsBench implements Benchmark {
     private void erase() throws InterruptedException, ExecutionException, TimeoutException {
         EntityErasure erasure = EntityErasure.of(run.client());
         get(erasure.erase(UserRecord.KEY, UserRecord.idOf(0), Run.TIMEOUT));
-        var status = get(erasure.awaitCompletion(UserRecord.KEY, UserRecord.idOf(0), TIMEOUT));
-        if (!status.isComplete()) {
-            throw new TimeoutException("The erasure did not complete: " + status);
-        }
+        get(erasure.awaitCompletion(UserRecord.KEY, UserRecord.idOf(0), TIMEOUT));
     }
 
     /** Gives a follower an empty disk, so that it fetches everything, as a new member would. */

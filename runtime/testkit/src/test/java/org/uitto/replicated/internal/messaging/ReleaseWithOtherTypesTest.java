@@ -16,10 +16,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -308,9 +310,17 @@ class ReleaseWithOtherTypesTest {
         Stream.of(former, stranger).forEach(five.faults::start);
         five.join(operations.changeMembers("entities-A", MembershipChange.NONE.removing(former), TIMEOUT));
         EntityErasure erasure = five.type("A").erasure();
+        Executable waiting = () -> five.join(erasure.awaitCompletion(Peer.keyOf("A"), "s", Duration.ofSeconds(20)));
+        Throwable notErased = assertThrows(CompletionException.class, waiting).getCause();
+        assertEquals(
+                "A \"s\" was never erased. Call erase first.",
+                assertInstanceOf(IllegalStateException.class, notErased).getMessage());
         five.join(erasure.erase(Peer.keyOf("A"), "s", TIMEOUT));
 
-        ErasureStatus status = five.join(erasure.awaitCompletion(Peer.keyOf("A"), "s", Duration.ofSeconds(20)));
+        Throwable incomplete = assertThrows(CompletionException.class, waiting).getCause();
+        String message = assertInstanceOf(TimeoutException.class, incomplete).toString();
+        assertTrue(message.contains("still waits for") && message.contains("n4:1"), message);
+        ErasureStatus status = five.join(erasure.status(Peer.keyOf("A"), "s", TIMEOUT));
         assertEquals(
                 List.of("n4:1"),
                 status.outstanding().stream()

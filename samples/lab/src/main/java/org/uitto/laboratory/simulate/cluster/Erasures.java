@@ -62,19 +62,24 @@ public final class Erasures {
         EntityErasure erasure = commands.process().entities().erasure();
         for (String id : requested) {
 
-            if (!cluster.join(erasure.awaitCompletion(cluster.key(), id, TIMEOUT)
-                    .handle((first, failure) -> failure == null && first.isComplete()))) {
+            if (!cluster.join(
+                    erasure.awaitCompletion(cluster.key(), id, TIMEOUT).handle((_, failure) -> failure == null))) {
                 forgetLostNodes();
             }
-            ErasureStatus status = cluster.join(erasure.awaitCompletion(cluster.key(), id, EntityCluster.LIMIT));
+            ErasureStatus status = statusAfterWaiting(erasure, id);
             for (int left = PAUSE_FACTOR; left > 0 && isPausing(status); left--) {
-                status = cluster.join(erasure.awaitCompletion(cluster.key(), id, EntityCluster.LIMIT));
+                status = statusAfterWaiting(erasure, id);
             }
             cluster.require(status.isComplete(), "An erasure did not complete", id, status);
 
             cluster.workload().onErased(id, true);
         }
         requested.clear();
+    }
+
+    private ErasureStatus statusAfterWaiting(EntityErasure erasure, String id) {
+        return cluster.join(erasure.awaitCompletion(cluster.key(), id, EntityCluster.LIMIT)
+                .exceptionallyCompose(_ -> erasure.status(cluster.key(), id, TIMEOUT)));
     }
 
     private static boolean isPausing(ErasureStatus status) {

@@ -459,7 +459,7 @@ class ReleaseWithOtherTypesTest {
     void aTypeDoesNotStartAfterAnInterruptedRetirement(int deletedCount) {
         removeB();
         long before = logsWithEntries();
-        var unused = cluster.client().operations().retire(B, TIMEOUT);
+        var _ = cluster.client().operations().retire(B, TIMEOUT);
         assertTrue(cluster.world().runUntil(() -> logsWithEntries() <= before - deletedCount, PeerCluster.LIMIT));
         release("A", "B", "solo");
         cluster.restartAll();
@@ -498,7 +498,7 @@ class ReleaseWithOtherTypesTest {
     void anInterruptedRetirementIsCompletedByTheNext(int deletedCount) {
         removeB();
         int before = idsWithData("-B/").size();
-        var unused = cluster.client().operations().retire(B, TIMEOUT);
+        var _ = cluster.client().operations().retire(B, TIMEOUT);
         assertTrue(cluster.world()
                 .runUntil(() -> idsWithData("-B/").size() <= Math.max(0, before - deletedCount), PeerCluster.LIMIT));
         cluster.restartAll();

@@ -42,6 +42,7 @@ import org.uitto.log.store.NotedNumber;
 import org.uitto.replicated.internal.behavior.AppliedEvent;
 import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
 import org.uitto.replicated.internal.behavior.DecidingBehavior;
+import org.uitto.replicated.internal.behavior.DeterminismCheck;
 import org.uitto.replicated.internal.behavior.HandlerRunner;
 import org.uitto.replicated.internal.behavior.Life;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
@@ -333,6 +334,7 @@ class ArchitectureTest {
                             ReleaseId.class,
                             CommandTimestampReader.class,
                             HandlerRunner.class,
+                            DeterminismCheck.class,
                             AppliedEvent.class,
                             Life.class,
                             StateReplacement.class,

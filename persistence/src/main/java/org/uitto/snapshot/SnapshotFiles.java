@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.uitto.folder.internal.IdentityFile;
-import org.uitto.journal.ReservedIds;
 import org.uitto.journal.segment.DataFile;
 import org.uitto.journal.segment.Directory;
 import org.uitto.journal.segment.FileDirectory;
@@ -24,6 +23,9 @@ import org.uitto.journal.segment.FileDirectory;
  * <p>Thread-safe. All methods block. The caller must order the operations of one persistence id.
  */
 final class SnapshotFiles implements Closeable {
+    /** Starts the persistence ids of replicas. They check that their log continues a snapshot, which Pekko's persistent actors do not. */
+    private static final String REPLICA_PREFIX = "uitto/";
+
     private static final IdentityFile.Format IDENTITY = new IdentityFile.Format(
             IdentityFile.Store.SNAPSHOTS,
             SnapshotFormat.VERSION,
@@ -228,8 +230,7 @@ final class SnapshotFiles implements Closeable {
                 throw new SnapshotRefusedException(path + " cannot be loaded: " + SnapshotSearch.message(e)
                         + ". A newer version of Uitto wrote it: update this node.");
             }
-            // A replica checks that its log continues the snapshot that it gets. Pekko's persistent actors do not.
-            if (!settings.isDamageSkipped() && ReservedIds.isApplicationEvents(persistenceId)) {
+            if (!settings.isDamageSkipped() && !persistenceId.startsWith(REPLICA_PREFIX)) {
                 break;
             }
         }

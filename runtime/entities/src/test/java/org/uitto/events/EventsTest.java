@@ -179,7 +179,8 @@ class EventsTest {
     @Test
     void reportsTheOldestAvailableOffsetAfterCompaction() throws Exception {
         NODES.forEach(node -> start(node, "log"));
-        add("a", 1, 50);
+        add("a", 1, 25);
+        add("a", 26, 50); // The log keeps its last batch.
         assertEquals(
                 upTo(50),
                 values(current("b", EventOffset.NONE)).stream().sorted().toList());

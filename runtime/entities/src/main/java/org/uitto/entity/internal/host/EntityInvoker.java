@@ -76,7 +76,7 @@ final class EntityInvoker<Command> {
         this.events = events;
         this.groupCount = groupCount;
         this.guard = guard;
-        this.determinism = DeterminismCheck.of(context);
+        this.determinism = DeterminismCheck.of(context.changes());
         this.differences = differences;
         this.overwrites = new OverwriteCheck(KryoCodec.get(context.system()));
 

@@ -10,7 +10,6 @@ import org.uitto.kryo.internal.ValueDiff;
 import org.uitto.kryo.internal.ValueSize;
 import org.uitto.platform.Platform;
 import org.uitto.replicated.internal.copy.PersistentNodes;
-import org.uitto.replicated.internal.machine.StateMachineContext;
 
 /**
  * Rejects a command whose event handler uses the clock or a random value. The leader applies the first events of each class twice, some
@@ -47,9 +46,13 @@ public final class DeterminismCheck {
         this.checksPerClass = checksPerClass;
     }
 
-    /** Returns the check of a state machine. It is {@link #NONE} in the test kit that checks every event itself. */
-    public static DeterminismCheck of(StateMachineContext context) {
-        return context.changes() == null ? new DeterminismCheck(CHECKS_PER_CLASS) : NONE;
+    /**
+     * Returns the check of a state machine.
+     *
+     * @param changes is set only by the test kit that checks every event itself, which gets {@link #NONE}
+     */
+    public static DeterminismCheck of(MutableStateCopier.@Nullable Listener changes) {
+        return changes == null ? new DeterminismCheck(CHECKS_PER_CLASS) : NONE;
     }
 
     boolean isDue(Class<?> event) {

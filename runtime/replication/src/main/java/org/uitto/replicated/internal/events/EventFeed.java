@@ -222,7 +222,7 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
                 yield this;
             }
             case Failed failed -> {
-                fail(failed.reader(), failed.cause());
+                fail(failed.reader(), ApplicationExceptionPolicy.contain(failed.cause()));
                 yield this;
             }
             case LogEntries entries -> onLog(entries);
@@ -360,12 +360,11 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
         try {
             step.run();
         } catch (Throwable e) {
-            fail(reader, e);
+            fail(reader, ApplicationExceptionPolicy.contain(e));
         }
     }
 
-    private void fail(Reader reader, Throwable thrown) {
-        Throwable cause = ApplicationExceptionPolicy.contain(thrown);
+    private void fail(Reader reader, Throwable cause) {
         failureLog.warn(
                 "Cannot serve a reader of the events of {} from log index {}. It tries the other replicas.",
                 setup.retention().persistenceId(),

@@ -55,7 +55,7 @@ final class ActorStateMachine<Command, Event, State> implements StateMachine<Com
         this.isDurableState = runner.isDurableState();
         State emptyState = runner.emptyState();
         this.roundTrips = new EventAndStateRoundTripCheck(system, false, context.checks(), context.protocolVersion());
-        this.determinism = DeterminismCheck.of(context);
+        this.determinism = DeterminismCheck.of(context.changes());
         this.growth = new GrowthCheck(own, system);
         this.code = new CodeChecksum(
                 emptyState == null ? List.of(own.getClass()) : List.of(own.getClass(), emptyState.getClass()));

@@ -382,9 +382,12 @@ class RealProcessesTest {
 
         assertEquals(0, run.exitCode(), run.out() + run.err());
         JsonNode figures = new ObjectMapper().readTree(run.out());
-        assertTrue(figures.get("writes_per_second_before").asLong() > 0, run.out());
-        assertTrue(figures.get("answered_per_second").asLong() > 0, run.out());
-        assertTrue(figures.get("writes_per_second_after").asLong() > 0, run.out());
+        for (String kind : List.of("procedures", "commands", "reads")) {
+            assertTrue(figures.get(kind + "_served_per_second").asLong() > 0, run.out());
+            assertTrue(figures.get(kind + "_served_a_second_later").asBoolean(), run.out());
+        }
+        assertTrue(figures.get("large_results_served").asLong() > 0, run.out());
+        assertTrue(figures.get("nodes_survived").asBoolean(), run.out());
     }
 
     /** Returns the output of {@code counter}, waiting for the nodes to become ready. */

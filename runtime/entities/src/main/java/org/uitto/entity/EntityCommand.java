@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.internal.protocol.AlwaysAdmitted;
 
 /**
  * The commands of the replicated actor that hosts entities.
@@ -17,10 +18,11 @@ public interface EntityCommand<Command> extends KryoSerializable {
     record Delete<Command>(String entityId, ActorRef<Boolean> replyTo) implements EntityCommand<Command> {}
 
     /** Deletes an entity and erases its events; see {@code org.uitto.erasure}. The reply is false before protocol version 3. */
-    record Erase<Command>(String entityId, ActorRef<Boolean> replyTo) implements EntityCommand<Command> {}
+    record Erase<Command>(String entityId, ActorRef<Boolean> replyTo)
+            implements EntityCommand<Command>, AlwaysAdmitted {}
 
     /** Requests the number of entities. */
-    record Count<Command>(ActorRef<Integer> replyTo) implements EntityCommand<Command> {}
+    record Count<Command>(ActorRef<Integer> replyTo) implements EntityCommand<Command>, AlwaysAdmitted {}
 
     /** Requests up to {@code limit} ids, starting after {@code after} or at the beginning. */
     record ListIds<Command>(Optional<String> after, int limit, ActorRef<EntityPage> replyTo)
@@ -32,7 +34,8 @@ public interface EntityCommand<Command> extends KryoSerializable {
      *
      * @param settles whether to set the number permanently first, if it is not set yet
      */
-    record GetGroups<Command>(boolean settles, ActorRef<Integer> replyTo) implements EntityCommand<Command> {}
+    record GetGroups<Command>(boolean settles, ActorRef<Integer> replyTo)
+            implements EntityCommand<Command>, AlwaysAdmitted {}
 
     /**
      * Imports events into an entity; see {@code org.uitto.entity.importing}. The entity accepts them only if it has
@@ -50,7 +53,7 @@ public interface EntityCommand<Command> extends KryoSerializable {
             List<OldEvent> events,
             boolean isLast,
             ActorRef<ImportAnswer> replyTo)
-            implements EntityCommand<Command> {
+            implements EntityCommand<Command>, AlwaysAdmitted {
         /** Validates the id and copies the list. */
         public Import {
             ShardingEnvelope.checkId(entityId);
@@ -59,7 +62,8 @@ public interface EntityCommand<Command> extends KryoSerializable {
     }
 
     /** Deletes an entity and its import offset. */
-    record ForgetImport<Command>(String entityId, ActorRef<ImportAnswer> replyTo) implements EntityCommand<Command> {
+    record ForgetImport<Command>(String entityId, ActorRef<ImportAnswer> replyTo)
+            implements EntityCommand<Command>, AlwaysAdmitted {
         /** Validates the id. */
         public ForgetImport {
             ShardingEnvelope.checkId(entityId);

@@ -286,6 +286,11 @@ public final class SimulatedEntityType<Command> {
         }
 
         @Override
+        public Optional<String> whyUnknown(EntityTypeKey<?> key) {
+            return Optional.empty();
+        }
+
+        @Override
         public void stop(String group) {
             node.stop(group);
         }

@@ -4,9 +4,10 @@ import java.time.Duration;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.internal.protocol.AlwaysAdmitted;
 
 /** The commands that lease keepers send to the registry. */
-sealed interface LeaseCommand extends KryoSerializable {
+sealed interface LeaseCommand extends KryoSerializable, AlwaysAdmitted {
     /** Returns the name of the lease. */
     String lease();
 

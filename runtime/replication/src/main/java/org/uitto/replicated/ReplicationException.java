@@ -78,7 +78,7 @@ public abstract sealed class ReplicationException extends RuntimeException imple
         }
     }
 
-    /** Too many commands are pending. The command was not handled; reduce the load or retry later. */
+    /** The command could not finish in time, because too many are pending. It was not handled; reduce the load or retry later. */
     public static final class Overloaded extends ReplicationException {
         private static final long serialVersionUID = 1;
 

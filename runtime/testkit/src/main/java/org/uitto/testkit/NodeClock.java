@@ -24,7 +24,7 @@ public final class NodeClock implements LongSupplier {
 
     /** Returns the node's time in nanoseconds, which never decreases. */
     public long nanoTime() {
-        long elapsed = world.nowNanos() - baseVirtualNanos;
+        long elapsed = world.nowNanos() + world.spentNanos() - baseVirtualNanos;
         return baseLocalNanos + elapsed + elapsed / MILLION * driftPpm + elapsed % MILLION * driftPpm / MILLION;
     }
 

@@ -65,7 +65,7 @@ final class SimulatedScheduler extends AbstractScheduler implements Platform {
 
     @Override
     public long nanoTime() {
-        return world.nowNanos();
+        return world.nowNanos() + world.spentNanos();
     }
 
     @Override
@@ -73,11 +73,11 @@ final class SimulatedScheduler extends AbstractScheduler implements Platform {
         return EPOCH_MILLIS + TimeUnit.NANOSECONDS.toMillis(world.nowNanos());
     }
 
-    /** Virtual time stands still during a step, so each test counts as a fixed amount of work. */
+    /** Virtual time stands still during a step, so each test counts as a fixed amount of work, besides what the step spends. */
     @Override
     public BooleanSupplier cpuTimeLimit(Duration limit) {
-        long[] usedNanos = {0};
-        return () -> (usedNanos[0] += CPU_NANOS_PER_TEST) >= limit.toNanos();
+        long[] usedNanos = {-world.spentNanos()};
+        return () -> (usedNanos[0] += CPU_NANOS_PER_TEST) + world.spentNanos() >= limit.toNanos();
     }
 
     @Override

@@ -2,7 +2,9 @@ package org.uitto.testkit;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -38,11 +40,13 @@ public final class World {
     private final SimulatedNetwork network;
     private final SimulatedDisks disks;
     private final List<SimulatedSystem> systems = new ArrayList<>();
+    private final IdentityHashMap<Runnable, Long> busyUntilNanos = new IdentityHashMap<>();
     private volatile @Nullable SimulationFailure failure;
     private @Nullable SimulatedNodeIncarnation running;
     private int depth;
     private boolean areCallbacksDetached;
     private long nowNanos;
+    private long spentNanos;
     private long steps;
     private long maxSteps = Long.MAX_VALUE;
     private long seedingCount;
@@ -73,6 +77,20 @@ public final class World {
     /** Returns the virtual time since the start, in nanoseconds. */
     public long nowNanos() {
         return nowNanos;
+    }
+
+    /**
+     * Makes the running actor busy for {@code time} more. It handles its next message only after that, and its own
+     * clock has advanced by it. Its messages to other nodes leave that much later.
+     */
+    public void spend(Duration time) {
+        requireOwnThread();
+        spentNanos += time.toNanos();
+    }
+
+    /** Returns the time that the current step has {@linkplain #spend spent}. */
+    long spentNanos() {
+        return spentNanos;
     }
 
     /** Returns the number of tasks that have run. */
@@ -129,7 +147,7 @@ public final class World {
     /** Schedules {@code task} to run after {@code delayNanos}; before time advances, if that is 0 or less. */
     public Timed after(long delayNanos, Runnable task) {
         requireOwnThread();
-        return timed.add(nowNanos + Math.max(0, delayNanos), task, null);
+        return timed.add(nowNanos + spentNanos + Math.max(0, delayNanos), task, null);
     }
 
     /** Schedules {@code task} to run after {@code delay}. */
@@ -298,6 +316,10 @@ public final class World {
             owner.hold(task);
             return;
         }
+        if (!busyUntilNanos.isEmpty() && busyUntilNanos.containsKey(task)) {
+            timed.add(busyUntilNanos.get(task), () -> runnable.add(task, owner), null);
+            return;
+        }
         trace.add(((long) count << 32) | index);
         if (task instanceof Mailbox mailbox) {
             ActorFailureDetector.reportTo(this, mailbox);
@@ -305,7 +327,13 @@ public final class World {
                 return;
             }
         }
+        spentNanos = 0;
         run(task, owner);
+        if (spentNanos > 0) {
+            busyUntilNanos.put(task, nowNanos + spentNanos);
+            timed.add(nowNanos + spentNanos, () -> busyUntilNanos.remove(task), null);
+            spentNanos = 0;
+        }
     }
 
     private void fire(TimedQueue.Entry due) {

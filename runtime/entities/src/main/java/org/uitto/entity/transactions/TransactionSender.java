@@ -185,8 +185,12 @@ final class TransactionSender {
             request.result.completeExceptionally(
                     notSent(
                             request.request,
-                            "no leader has replied within " + Durations.format(request.request.timeout)
-                                    + ". Check with \"uitto status\" that the nodes have initialized these types with ClusterSharding.init, and that none is being moved"));
+                            "no leader has replied within " + Durations.format(request.request.timeout) + ". "
+                                    + request.request.steps.stream()
+                                            .flatMap(step -> node.whyUnknown(step.type()).stream())
+                                            .findFirst()
+                                            .orElse(
+                                                    "Check with \"uitto status\" that the nodes have initialized these types with ClusterSharding.init, and that none is being moved")));
             sendReady();
         }
     }

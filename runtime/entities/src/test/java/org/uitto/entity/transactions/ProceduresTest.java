@@ -13,19 +13,28 @@ import static org.uitto.entity.transactions.TransactionCluster.joined;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.DoubleSummaryStatistics;
+import java.util.IntSummaryStatistics;
+import java.util.LinkedHashMap;
+import java.util.LinkedList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.Done;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.uitto.Raft;
@@ -34,6 +43,7 @@ import org.uitto.entity.Key;
 import org.uitto.entity.View;
 import org.uitto.entity.ViewRow;
 import org.uitto.entity.records.RecordBehavior;
+import org.uitto.entity.records.Records;
 import org.uitto.entity.records.Sequence;
 import org.uitto.entity.transactions.Clinic.Owner;
 import org.uitto.entity.transactions.Clinic.Pet;
@@ -336,6 +346,95 @@ public class ProceduresTest {
     void refusesAResultThatCannotBeSent() {
         assertRefused("uitto.pieces.max-bytes", failureAfterWrite(_ -> new byte[9 << 20]));
         assertRefused("in a record of your own", failureAfterWrite(_ -> List.of(new ViewRow<>("id", Key.of(1), ""))));
+    }
+
+    record Report(Collection<Pet> pets, Map.Entry<String, List<Pet>> first, LongSummaryStatistics lengths)
+            implements KryoSerializable {}
+
+    @Test
+    @SuppressWarnings("JdkObsolete") // A procedure may use any collection.
+    void returnsWhatTheCollectionsAndCollectorsOfTheJdkReturn() {
+        addOwner("jdk");
+        List.of("a", "bb", "ccc").forEach(name -> call(new AddPet("jdk-" + name, new Pet("jdk", name), 3)));
+        Function<Transaction, Map<String, Pet>> pets =
+                tx -> tx.list(tx.query(Pet.BY_OWNER).prefix("jdk"));
+        List<Pet> expected = List.of(new Pet("jdk", "a"), new Pet("jdk", "bb"), new Pet("jdk", "ccc"));
+        Map<String, Pet> local = new LinkedHashMap<>();
+        expected.forEach(pet -> local.put("jdk-" + pet.name(), pet));
+        List<Function<Map<String, Pet>, Object>> results = List.of(
+                Map::keySet,
+                Map::entrySet,
+                all -> new ArrayList<>(all.values()).subList(0, 2),
+                all -> new ArrayList<>(all.values()).reversed(),
+                all -> new LinkedList<>(all.values()).reversed(),
+                all -> List.copyOf(all.values()).reversed(),
+                all -> new LinkedHashMap<>(all).reversed(),
+                all -> new TreeMap<>(all).headMap("jdk-c"),
+                all -> new TreeMap<>(all).descendingMap(),
+                all -> all.entrySet().stream().max(Map.Entry.comparingByKey()),
+                all -> all.entrySet().stream().toList(),
+                all -> Map.entry("all", all.keySet()),
+                all -> all.values().stream()
+                        .collect(Collectors.partitioningBy(pet -> pet.name().length() > 1)));
+
+        for (Function<Map<String, Pet>, Object> result : results) {
+            Object returned = call(custom(result.compose(pets)));
+            assertEquals(result.apply(local), returned);
+            assertEquals(result.apply(local).toString(), returned.toString());
+        }
+        assertEquals(expected, List.copyOf((Collection<?>)
+                call(custom(tx -> pets.apply(tx).values()))));
+        assertEquals(
+                6,
+                ((IntSummaryStatistics) call(custom(pets.andThen(all -> all.values().stream()
+                                .collect(Collectors.summarizingInt(
+                                        pet -> pet.name().length()))))))
+                        .getSum());
+        var byOwner = (Map<?, ?>) call(custom(pets.andThen(all -> all.values().stream()
+                .collect(Collectors.groupingBy(
+                        Pet::ownerId,
+                        Collectors.summarizingDouble(pet -> pet.name().length() / 2.0))))));
+        assertEquals(
+                0.5,
+                assertInstanceOf(DoubleSummaryStatistics.class, byOwner.get("jdk"))
+                        .getMin());
+
+        Custom report = custom(pets.andThen(all -> new Report(
+                all.values(),
+                Map.entry("two", new ArrayList<>(all.values()).subList(0, 2)),
+                all.values().stream()
+                        .collect(Collectors.summarizingLong(pet -> pet.name().length())))));
+        for (int repeat = 0; repeat < 2; repeat++) {
+            Report stored = (Report)
+                    joined(transactions.withIdempotencyKey("anna", "jdk", "report").call(report));
+            assertEquals(expected, List.copyOf(stored.pets()));
+            assertEquals(Map.entry("two", expected.subList(0, 2)), stored.first());
+            LongSummaryStatistics lengths = stored.lengths();
+            assertEquals(
+                    List.of(3L, 1L, 3L, 6L),
+                    List.of(lengths.getCount(), lengths.getMin(), lengths.getMax(), lengths.getSum()));
+        }
+        assertEquals(3, call(new DeleteOwner("jdk")));
+    }
+
+    @Test
+    @Tag("thorough")
+    void namesATypeThatNoNodeHasInitialized() {
+        Custom procedure = custom(tx -> {
+            tx.get(Owner.KEY, "any");
+            return tx.get(RecordBehavior.<Pet>typeKey("Ordre"), "any");
+        });
+        CompletionStage<?> read =
+                Records.of(cluster.client, RecordBehavior.<Pet>typeKey("Ordre")).get("any");
+        CompletionStage<?> shortCall =
+                transactions.withTimeout(Duration.ofSeconds(8)).call(procedure);
+
+        for (CompletionStage<?> request : List.of(transactions.call(procedure), shortCall, read)) {
+            Throwable failure = assertInstanceOf(ReplicationException.NotLeader.class, failureOf(request));
+            assertTrue(
+                    String.valueOf(failure.getMessage()).contains("No node has initialized the entity type Ordre"),
+                    failure.getMessage());
+        }
     }
 
     @Test

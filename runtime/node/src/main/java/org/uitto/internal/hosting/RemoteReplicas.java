@@ -88,13 +88,14 @@ final class RemoteReplicas implements ReplicaLocator {
 
     @Override
     public String diagnosis() {
+        String report = reachability.map(probe -> probe.report(contacts.all())).orElse("");
         return environment
                 .remoting()
                 .refusal()
-                .or(() -> lookup.flatMap(types -> types.whyWaiting(group)))
+                .or(() -> lookup.flatMap(types ->
+                        types.whyWaiting(group).or(() -> types.whyUnknown(group).map(reason -> reason + report))))
                 .map(reason -> ". " + reason)
-                .or(() -> reachability.map(probe -> probe.report(contacts.all())))
-                .orElse("");
+                .orElse(report);
     }
 
     @Override

@@ -42,6 +42,7 @@ public final class TypeLookup {
     private final Function<GroupId, Collection<String>> contacts;
     private final Map<GroupId, String> waitingHere = new ConcurrentSkipListMap<>();
     private final Set<GroupId> logsWithData = ConcurrentHashMap.newKeySet();
+    private final Map<String, Set<GroupId>> groupsByNode = new ConcurrentHashMap<>();
     private final AtomicBoolean isRefreshing = new AtomicBoolean();
     private volatile Map<GroupId, String> waitingElsewhere = Map.of();
 
@@ -80,6 +81,20 @@ public final class TypeLookup {
         return Optional.ofNullable(waitingHere.getOrDefault(type, waitingElsewhere.get(type)));
     }
 
+    /** Returns that no node has a type, if all of them have reported that in the last {@link #refresh}. */
+    public Optional<String> whyUnknown(GroupId type) {
+        List<String> asked = List.copyOf(contacts.apply(type));
+        boolean isUnknown = mayBePart(type)
+                && whyWaiting(type).isEmpty()
+                && aliases.logOf(type).isEmpty()
+                && asked.stream().map(groupsByNode::get).allMatch(groups -> groups != null && !groups.contains(type));
+        return isUnknown
+                ? Optional.of("No node has initialized the entity type "
+                        + type.value().substring(SliceOwners.firstGroupOf("").length())
+                        + ". Check its name, and call ClusterSharding.init for it on the nodes " + asked)
+                : Optional.empty();
+    }
+
     /** Starts to ask the nodes about a group that does not reply, unless a request was sent recently. */
     void refresh(GroupId group) {
         if (mayBePart(group) && isRefreshing.compareAndSet(false, true)) {
@@ -93,10 +108,19 @@ public final class TypeLookup {
     /** Before an upgrade, a node reports an earlier version, but one that runs a log understands the request. */
     private CompletionStage<TypePlaces> reasonsAt(String contact) {
         return admin.directory(contact, INTERVAL)
-                .thenCompose(node -> node.version().orElse(0) >= ProtocolVersion.SEVENTH
-                                || node.groups().stream().anyMatch(PlacementCensus::isLog)
-                        ? ask(contact, INTERVAL)
-                        : completedFuture(TypePlaces.NONE));
+                .thenCompose(node -> (node.version().orElse(0) >= ProtocolVersion.SEVENTH
+                                        || node.groups().stream().anyMatch(PlacementCensus::isLog)
+                                ? ask(contact, INTERVAL)
+                                : completedFuture(TypePlaces.NONE))
+                        .thenApply(places -> {
+                            groupsByNode.put(contact, Set.copyOf(node.groups()));
+                            return places;
+                        }))
+                .whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        groupsByNode.remove(contact);
+                    }
+                });
     }
 
     /** Returns why new types wait on the nodes at these addresses, which must support protocol version 7. */

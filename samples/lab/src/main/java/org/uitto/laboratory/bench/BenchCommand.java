@@ -87,7 +87,8 @@ public final class BenchCommand implements Callable<Integer> {
         @Option(
                 names = "--overload",
                 paramLabel = "SECONDS",
-                description = "Measures the behavior under overload: sends writes at twice the capacity for SECONDS.")
+                description =
+                        "Offers procedures, commands and reads at ten times their capacity, each for SECONDS, and then a burst of large results.")
         private int overload;
 
         @Option(

@@ -4,129 +4,178 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.uitto.concurrent.internal.StageFailures;
+import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.EntityRef;
+import org.uitto.entity.transactions.Transactions;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
-import org.uitto.laboratory.internal.run.Latencies;
 import org.uitto.laboratory.internal.run.Run;
-import org.uitto.laboratory.soak.ResourceSample;
-import org.uitto.laboratory.workload.AppendLog;
+import org.uitto.laboratory.workload.HashEntity;
+import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException.Overloaded;
 
-/** Measures a cluster and its client under an open-loop load of twice their capacity. */
+/** Offers a shared log ten times its capacity in procedures, in commands and in reads, and then a burst of large results. */
 final class OverloadBench implements Benchmark {
-    /** Kept short, because Pekko retains each ask's timer until then, even after the reply. */
-    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(5);
+    private static final int FACTOR = 10;
 
-    private static final int IN_FLIGHT = 1024;
-    private static final String NODE_HEAP = "-Xmx384m";
-    private static final int MIB = 1024 * 1024;
+    /** About 1 ms for each request. */
+    private static final int ROUNDS = 600_000;
+
+    private static final int ENTITY_COUNT = 1_000;
+    private static final int IN_FLIGHT = 64;
+    private static final int LARGE_CALLS = 300;
+    private static final int LARGE_RESULT_BYTES = 2_000_000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    private static final long PROMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final String NODE_HEAP = "-Xmx512m";
 
     private final LocalCluster cluster;
     private final Run run;
-    private final LedgerWrites writes;
     private final Duration overload;
 
-    // The observations during the overload.
-    private final LongAdder replied = new LongAdder();
-    private final LongAdder overloaded = new LongAdder();
-    private final LongAdder others = new LongAdder();
-    private long sent;
-    private long maxHeapBytes;
-
-    /** Starts three nodes and waits for a leader. {@code overload} is how long to send at twice the capacity. */
-    OverloadBench(Duration overload) throws InterruptedException, TimeoutException {
+    /** Starts three nodes. {@code overload} is how long to offer each kind of request. */
+    OverloadBench(Duration overload) {
         this.overload = overload;
-        this.cluster = LocalCluster.create(SampleActor.LEDGER, new LocalCluster.Options("", List.of(NODE_HEAP)));
-
+        this.cluster = LocalCluster.create(
+                SampleActor.HASHES, new LocalCluster.Options(LocalCluster.SHARED_LOG, List.of(NODE_HEAP)));
         this.run = new Run(cluster, System.err::println);
-        run.startOrClose(SampleActor.LEDGER);
-        this.writes = new LedgerWrites(run.client(), REPLY_TIMEOUT);
     }
 
-    /** Measures the capacity for {@code measuring}, before and after the overload. */
+    /** Measures each capacity for {@code measuring}. */
     @Override
     public Map<String, Object> measure(Duration warmup, Duration measuring)
-            throws InterruptedException, ExecutionException, TimeoutException {
-        capacity(warmup);
-        long before = capacity(measuring);
+            throws InterruptedException, TimeoutException {
+        cluster.startAll();
+        Transactions transactions = Transactions.of(run.client());
+        Map<String, Supplier<CompletionStage<?>>> kinds = new LinkedHashMap<>();
+        kinds.put("procedures", () -> transactions.call(new HashEntity.UpdateCall(anyId(), ROUNDS)));
+        kinds.put("commands", () -> anyEntity().<Long>ask(replyTo -> new HashEntity.Update(ROUNDS, replyTo), TIMEOUT));
+        kinds.put(
+                "reads",
+                () -> anyEntity()
+                        .<Long>read(
+                                Consistency.linearizable(), replyTo -> new HashEntity.Peek(ROUNDS, replyTo), TIMEOUT));
+        for (Supplier<CompletionStage<?>> requests : kinds.values()) {
+            run.await("the nodes did not serve a request", () -> succeeds(requests));
+            capacity(requests, warmup.dividedBy(kinds.size()));
+        }
 
-        long offered = 2 * before;
-        long maxNodeBytes = overload(offered, overload);
-        long after = capacity(measuring);
-        double seconds = overload.toNanos() / 1e9;
         Map<String, Object> figures = new LinkedHashMap<>();
-        figures.put("writes_per_second_before", before);
-        figures.put("offered_per_second", offered);
-        figures.put("sent_per_second", Math.round(sent / seconds));
-        figures.put("answered_per_second", Math.round(replied.sum() / seconds));
-        figures.put("overloaded_per_second", Math.round(overloaded.sum() / seconds));
-        figures.put("failed_otherwise", others.sum());
         figures.put("node_heap", NODE_HEAP);
-        figures.put("max_node_resident_mib", maxNodeBytes / MIB);
-        figures.put("max_client_heap_mib", maxHeapBytes / MIB);
-        figures.put("writes_per_second_after", after);
-        figures.put("after_to_before", Math.round(100.0 * after / before) / 100.0);
+        for (var kind : kinds.entrySet()) {
+            overload(kind.getValue(), capacity(kind.getValue(), measuring))
+                    .forEach((name, figure) -> figures.put(kind.getKey() + "_" + name, figure));
+        }
+        Outcomes large = new Outcomes();
+        for (int i = 0; i < LARGE_CALLS; i++) {
+            large.send(() -> transactions.call(new HashEntity.PeekCall(anyId(), LARGE_RESULT_BYTES)));
+        }
+        large.await();
+        figures.put("large_results_served", large.served.get());
+        figures.put("large_results_refused", large.refused.get());
+        figures.put("large_results_failed_otherwise", large.failed.get());
+        figures.put("nodes_survived", cluster.unexpectedExit().isEmpty());
         return figures;
     }
 
-    private long capacity(Duration duration) throws InterruptedException, ExecutionException, TimeoutException {
-        Latencies<AppendLog.Total> latencies = new Latencies<>();
-        Latencies.Action measuring = () -> {
-            Latencies.lasting(duration).run();
-            // On a slow machine, a short phase would end before the first reply.
-            while (latencies.acknowledged() + latencies.failed() < IN_FLIGHT) {
-                TimeUnit.MILLISECONDS.sleep(10);
-            }
-        };
-        return latencies.measure(run.client(), writes, IN_FLIGHT, measuring).perSecond();
+    private static String anyId() {
+        return Integer.toString(ThreadLocalRandom.current().nextInt(ENTITY_COUNT));
     }
 
-    /** Sends at a fixed rate, and returns the peak memory use of any node. */
-    private long overload(long perSecond, Duration duration) throws InterruptedException {
+    private EntityRef<HashEntity.Command> anyEntity() {
+        return ClusterSharding.get(run.client()).entityRefFor(HashEntity.KEY, anyId());
+    }
+
+    private static boolean succeeds(Supplier<CompletionStage<?>> requests) {
+        return requests.get()
+                .handle((_, failure) -> failure == null)
+                .toCompletableFuture()
+                .join();
+    }
+
+    /** Returns the successes per second with a fixed number of requests in flight. */
+    private static double capacity(Supplier<CompletionStage<?>> requests, Duration duration)
+            throws InterruptedException {
+        Semaphore permits = new Semaphore(IN_FLIGHT);
+        Outcomes outcomes = new Outcomes();
         long startNanos = System.nanoTime();
-        long nextSampleNanos = startNanos;
-        long maxNodeBytes = 0;
-
-        for (long elapsed = 0; elapsed < duration.toNanos(); elapsed = System.nanoTime() - startNanos) {
-            for (long due = (long) (perSecond * (elapsed / 1e9)); sent < due; sent++) {
-                // Run inline, or the callbacks would queue up.
-                writes.get()
-                        .whenCompleteAsync((_, failure) -> counterOf(failure).increment(), Runnable::run);
-            }
-            if (System.nanoTime() - nextSampleNanos >= 0) {
-                nextSampleNanos += TimeUnit.SECONDS.toNanos(1);
-                maxNodeBytes = Math.max(maxNodeBytes, maxNodeBytes());
-                Runtime runtime = Runtime.getRuntime();
-                maxHeapBytes = Math.max(maxHeapBytes, runtime.totalMemory() - runtime.freeMemory());
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-        }
-
-        // Every ask completes, at the latest by timing out.
-        while (replied.sum() + overloaded.sum() + others.sum() < sent) {
-            TimeUnit.MILLISECONDS.sleep(100);
-        }
-        return maxNodeBytes;
+        do {
+            permits.acquire();
+            var _ = outcomes.send(requests).thenRun(permits::release);
+        } while (System.nanoTime() - startNanos < duration.toNanos());
+        permits.acquire(IN_FLIGHT);
+        return outcomes.served.get() * 1e9 / (System.nanoTime() - startNanos);
     }
 
-    private LongAdder counterOf(@Nullable Throwable failure) {
-        if (failure == null) {
-            return replied;
+    private Map<String, Object> overload(Supplier<CompletionStage<?>> requests, double capacity)
+            throws InterruptedException {
+        Outcomes outcomes = new Outcomes();
+        long startNanos = System.nanoTime();
+        for (long nanos = 0; nanos < overload.toNanos(); nanos = System.nanoTime() - startNanos) {
+            if (outcomes.sentCount < FACTOR * capacity * nanos / 1e9) {
+                outcomes.send(requests);
+            } else {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+            }
         }
-        return failure instanceof Overloaded || failure.getCause() instanceof Overloaded ? overloaded : others;
+        double seconds = overload.toNanos() / 1e9;
+        double served = outcomes.served.get() / seconds;
+        TimeUnit.SECONDS.sleep(1);
+        boolean servesAgain = succeeds(requests);
+        outcomes.await();
+
+        Map<String, Object> figures = new LinkedHashMap<>();
+        figures.put("capacity_per_second", Math.round(capacity));
+        figures.put("sent_per_second", Math.round(outcomes.sentCount / seconds));
+        figures.put("served_per_second", Math.round(served));
+        figures.put("served_to_capacity", Math.round(100 * served / capacity) / 100.0);
+        figures.put("refused", outcomes.refused.get());
+        figures.put("refused_after_100_ms", outcomes.refusedLate.get());
+        figures.put("failed_otherwise", outcomes.failed.get());
+        figures.put("served_a_second_later", servesAgain);
+        return figures;
     }
 
-    private long maxNodeBytes() {
-        return ResourceSample.of(cluster, 0, "", 0).memoryBytes().values().stream()
-                .mapToLong(Long::longValue)
-                .max()
-                .orElse(0);
+    /** The outcomes of the requests that one thread sends. */
+    private static final class Outcomes {
+        final AtomicLong served = new AtomicLong();
+        final AtomicLong refused = new AtomicLong();
+        final AtomicLong refusedLate = new AtomicLong();
+        final AtomicLong failed = new AtomicLong();
+        long sentCount;
+
+        CompletionStage<?> send(Supplier<CompletionStage<?>> requests) {
+            long sentNanos = System.nanoTime();
+            sentCount++;
+            // Inline, or the callbacks would queue up.
+            return requests.get().handleAsync((_, failure) -> count(failure, sentNanos), Runnable::run);
+        }
+
+        private long count(@Nullable Throwable failure, long sentNanos) {
+            if (failure == null || !(StageFailures.causeOf(failure) instanceof Overloaded)) {
+                return (failure == null ? served : failed).incrementAndGet();
+            } else if (System.nanoTime() - sentNanos > PROMPT_NANOS) {
+                refusedLate.incrementAndGet();
+            }
+            return refused.incrementAndGet();
+        }
+
+        /** Every request completes, at the latest by timing out. */
+        void await() throws InterruptedException {
+            while (served.get() + refused.get() + failed.get() < sentCount) {
+                TimeUnit.MILLISECONDS.sleep(20);
+            }
+        }
     }
 
     @Override

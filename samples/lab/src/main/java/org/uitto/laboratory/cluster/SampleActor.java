@@ -6,6 +6,7 @@ import org.uitto.ReplicatedActor;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.laboratory.workload.AppendLog;
+import org.uitto.laboratory.workload.HashEntity;
 import org.uitto.laboratory.workload.KeyEntities;
 import org.uitto.laboratory.workload.LargeStore;
 import org.uitto.laboratory.workload.TextEntity;
@@ -38,6 +39,8 @@ public enum SampleActor {
     CHAT("chat-rooms"),
     /** A key-value store of strings, with one entity for each key. */
     KV_ENTITIES(KeyEntities.TYPE.group()),
+    /** Entities whose requests take a chosen CPU time. */
+    HASHES(HashEntity.KEY.group()),
     /** Records with a view and a unique key. */
     USERS(UserRecord.KEY.group());
 
@@ -69,6 +72,7 @@ public enum SampleActor {
                 ClusterSharding.get(system).init(Entity.of(Account.KEY, context -> new Account(context.getEntityId())));
             case LEAVES -> ClusterSharding.get(system).init(Entity.of(TextEntity.KEY, _ -> new TextEntity()));
             case KV_ENTITIES -> ClusterSharding.get(system).init(Entity.of(KeyEntities.TYPE, _ -> new KeyedStore()));
+            case HASHES -> ClusterSharding.get(system).init(Entity.of(HashEntity.KEY, _ -> new HashEntity()));
             case USERS -> UserRecord.init(system);
             case ETCD, REDIS, CHAT -> {} // Their servers start the replicas.
         }

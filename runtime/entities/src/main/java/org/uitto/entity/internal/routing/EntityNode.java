@@ -27,6 +27,7 @@ import org.uitto.entity.Split;
 import org.uitto.internal.admin.SplitChecks;
 import org.uitto.internal.types.HostedType;
 import org.uitto.internal.types.SharedLogSearch;
+import org.uitto.log.GroupId;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.internal.events.EventPageSource;
 import org.uitto.replicated.internal.protocol.ProxyInput.GetLocalToken;
@@ -61,6 +62,11 @@ public class EntityNode {
 
     public Operations operations() {
         return raft.get().operations();
+    }
+
+    /** Returns that no node has initialized a type, if a request for it has been waiting and has found that. */
+    public Optional<String> whyUnknown(EntityTypeKey<?> key) {
+        return operations().types().whyUnknown(new GroupId(key.group()));
     }
 
     public long nanoTime() {

@@ -457,16 +457,11 @@ public final class EntityTypeRouter {
 
         void attemptWith(CompletionStage<GroupLayout> query) {
             CompletableFuture<GroupLayout> inTime = query.toCompletableFuture().copy();
-            node.schedule(
-                    remaining(),
-                    () -> inTime.completeExceptionally(
-                            isPaused
-                                    ? new ReplicationException.NotLeader(
-                                            "The request had no effect, because entity type " + key.name()
-                                                    + " is being moved, which was not complete after "
-                                                    + Durations.format(timeout))
-                                    : new TimeoutException("Timed out after " + Durations.format(timeout)
-                                            + " while determining the number of groups of entity type " + key.name())));
+            node.schedule(remaining(), () -> {
+                if (!inTime.isDone()) {
+                    inTime.completeExceptionally(timedOut());
+                }
+            });
             var _ = inTime.whenComplete((known, failure) -> {
                 if (failure == null) {
                     attempt(known);
@@ -474,6 +469,15 @@ public final class EntityTypeRouter {
                     result.completeExceptionally(StageFailures.causeOf(failure));
                 }
             });
+        }
+
+        private Exception timedOut() {
+            return isPaused
+                    ? new ReplicationException.NotLeader("The request had no effect, because entity type " + key.name()
+                            + " is being moved, which was not complete after " + Durations.format(timeout))
+                    : new TimeoutException("Timed out after " + Durations.format(timeout)
+                            + " while determining the number of groups of entity type " + key.name()
+                            + node.whyUnknown(key).map(reason -> ". " + reason).orElse(""));
         }
 
         void attempt(GroupLayout known) {

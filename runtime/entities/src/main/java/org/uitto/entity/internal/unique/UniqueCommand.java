@@ -9,6 +9,7 @@ import org.uitto.entity.internal.rebuild.RebuildCommand;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.internal.effect.Decision;
+import org.uitto.replicated.internal.protocol.AlwaysAdmitted;
 
 /** The requests that concern unique constraints; protocol version 6. */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
@@ -27,7 +28,7 @@ public interface UniqueCommand<Command> extends EntityCommand<Command> {
 
     /** Asks the leader whether the group has a constraint, in this version or a higher one. */
     record GetEnforcement<Command>(String name, int version, ActorRef<Enforcement> replyTo)
-            implements UniqueCommand<Command> {}
+            implements UniqueCommand<Command>, AlwaysAdmitted {}
 
     /**
      * The reply to {@link GetEnforcement}.
@@ -38,7 +39,8 @@ public interface UniqueCommand<Command> extends EntityCommand<Command> {
     record Enforcement(String problem, boolean needsOtherLeader) implements KryoSerializable {}
 
     /** Reads the keys of the next rows of {@link UniqueRows#CONFLICTS}, starting at {@code from}. */
-    record Inspect<Command>(byte[] from, String token, ActorRef<Listing> replyTo) implements UniqueCommand<Command> {
+    record Inspect<Command>(byte[] from, String token, ActorRef<Listing> replyTo)
+            implements UniqueCommand<Command>, AlwaysAdmitted {
         /** Omits the token. */
         @Override
         public String toString() {
@@ -52,7 +54,7 @@ public interface UniqueCommand<Command> extends EntityCommand<Command> {
 
     /** Lets a leader that does not declare a constraint remove it. */
     record AllowRemoval<Command>(String name, String token, ActorRef<RebuildCommand.Reply> replyTo)
-            implements UniqueCommand<Command> {
+            implements UniqueCommand<Command>, AlwaysAdmitted {
         /** Omits the token. */
         @Override
         public String toString() {

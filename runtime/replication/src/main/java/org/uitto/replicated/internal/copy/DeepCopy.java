@@ -240,7 +240,7 @@ public final class DeepCopy {
     }
 
     /** A field or an array may be declared with the class of a view, which its replacement does not have. */
-    private static boolean canHold(Object container, @Nullable FieldModel field, @Nullable Object part) {
+    static boolean canHold(Object container, @Nullable FieldModel field, @Nullable Object part) {
         Class<?> type = field == null ? container.getClass().getComponentType() : field.type();
         return type == null || type.isPrimitive() || type.isInstance(part);
     }

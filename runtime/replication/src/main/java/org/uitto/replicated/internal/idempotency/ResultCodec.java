@@ -3,6 +3,7 @@ package org.uitto.replicated.internal.idempotency;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.SizeLimit;
 import org.uitto.kryo.internal.DeclaredType;
 import org.uitto.replicated.ReplicationException;
@@ -11,6 +12,7 @@ import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.copy.DeepCopy;
 import org.uitto.replicated.internal.copy.Immutability;
+import org.uitto.replicated.internal.copy.PortableResult;
 
 /**
  * Copies records, and serializes the result of a transaction like a reply, in the caller's process. The leader stores
@@ -47,7 +49,7 @@ public final class ResultCodec {
             return false;
         }
         boolean[] isFound = {false};
-        var unused = DeepCopy.detached(value, DeclaredType.UNKNOWN, part -> {
+        var _ = DeepCopy.detached(value, DeclaredType.UNKNOWN, part -> {
             isFound[0] |= type.isInstance(part);
             return false;
         });
@@ -66,7 +68,7 @@ public final class ResultCodec {
 
     public synchronized byte[] write(Object result) {
         try {
-            return codec().writeReply(result, LIMIT);
+            return codec().writeReply(PortableResult.of(result, KryoCodec.get(system)::isRegistered), LIMIT);
         } catch (CodecException | RoundTripCheck.RoundTripException e) {
             throw new IllegalStateException(
                     "The transaction had no effect, because its result must be serializable. " + e.getMessage(), e);

@@ -91,6 +91,11 @@ public final class ReplyTargets {
         return isLocalAsk(ref) && resultOf(ref).isCompleted();
     }
 
+    /** Returns whether {@code ref} belongs to an ask in this process that has timed out, or has failed in another way. */
+    public static boolean isFailedAsk(ActorRef<?> ref) {
+        return isEndedAsk(ref) && resultOf(ref).value().exists(result -> result.isFailure());
+    }
+
     /** Returns the result of an ask in this process. */
     public static Future<Object> resultOf(ActorRef<?> ask) {
         return ((PromiseActorRef) Adapter.toClassic(ask)).result().future();

@@ -21,12 +21,19 @@ final class BatchWindow {
     /** Whether an entity has answered since the last batch was sent, while commands of its batch or an earlier one still wait. */
     private boolean hasBacklog;
 
+    /** The last command that the leader has handled before it paused the session; 0 once a later one has a result. */
+    private long pausedAfter;
+
     BatchWindow(int usualSize) {
         this.usualSize = usualSize;
     }
 
     boolean isEmpty() {
         return sent.isEmpty();
+    }
+
+    int pendingCount() {
+        return sent.stream().mapToInt(SentBatch::pendingCount).sum();
     }
 
     /** Returns whether another batch may be sent. */
@@ -54,7 +61,20 @@ final class BatchWindow {
 
     /** Records that an entity has answered the command with {@code number}. */
     void onAnswered(long number) {
-        hasBacklog = sent.stream().anyMatch(batch -> !batch.isComplete() && batch.firstNumber() <= number);
+        pausedAfter = number > pausedAfter ? 0 : pausedAfter;
+        hasBacklog = pausedAfter == 0
+                && sent.stream().anyMatch(batch -> !batch.isComplete() && batch.firstNumber() <= number);
+    }
+
+    /**
+     * Records a request to acknowledge the commands up to {@code number}. If that has no result yet, the leader has paused
+     * the session there, and further batches would only wait behind it.
+     */
+    void onAcknowledgementRequested(long number) {
+        if (anyMatch(batch -> batch.peek(number).isPresent())) {
+            pausedAfter = number;
+            hasBacklog = false;
+        }
     }
 
     void addPendingTo(List<PendingCommand> all) {

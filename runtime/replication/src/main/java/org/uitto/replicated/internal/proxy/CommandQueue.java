@@ -59,6 +59,7 @@ final class CommandQueue {
     private final LargeMessages messages;
     private final RetryTimeouts timeouts;
     private final BatchThrottle throttle;
+    private final AdmissionControl admission;
     private final BatchWindow sent;
     private SizeLimit maxCommandSize;
     private Optional<ActorRef<ReplicaInput>> latestLeader = Optional.empty();
@@ -102,7 +103,9 @@ final class CommandQueue {
             CommandPacker packer,
             ActorRef<ProxyInput> returnAddress,
             LargeMessages messages,
-            BatchThrottle throttle) {
+            BatchThrottle throttle,
+            AdmissionControl admission) {
+        this.admission = admission;
         this.group = group;
         this.settings = settings;
         this.packer = packer;
@@ -134,18 +137,9 @@ final class CommandQueue {
     }
 
     void add(PendingCommand command) {
-        if (!failIfAbandoned(command)) {
+        if (!command.failIfAbandoned() && admission.admits(command, () -> waiting.size() + sent.pendingCount())) {
             waiting.add(command);
         }
-    }
-
-    private static boolean failIfAbandoned(PendingCommand command) {
-        boolean isAbandoned = command.isAbandoned();
-        if (isAbandoned) {
-            command.replyHandler()
-                    .failed(new ReplicationException.UnknownOutcome("The ask ended before its command was answered"));
-        }
-        return isAbandoned;
     }
 
     /** Retries a command that the leader admits only with {@code newMark}, and the later ones, which have the outdated mark too. */
@@ -200,9 +194,7 @@ final class CommandQueue {
         } else if (session.isPresent()) {
             latestLeader = Optional.of(leader);
             termOfLatestLeader = term;
-            packer.limitCount(nextNumber < smallBatchesUntilNumber ? ACKNOWLEDGED_BATCH_SIZE : Integer.MAX_VALUE);
             send(leader, isLocal, term, session.get(), nowNanos);
-            packer.limitCount(Integer.MAX_VALUE);
         } else if (sessionRequest.isDue(nowNanos)) {
             sessionRequest.attempted(nowNanos);
             leader.tell(new OpenSession(returnAddress));
@@ -213,6 +205,7 @@ final class CommandQueue {
         while (canSend()
                 && firstNumberWaiting() - firstUnanswered() < BatchHeader.MAX_AHEAD
                 && hasTransportCapacity(leader)
+                && prepareBatch(nowNanos)
                 && throttle.tryAcquire()) {
             Optional<Packed> packed =
                     isLocal ? Optional.of(packer.local(waiting)) : packer.serialized(waiting, maxCommandSize);
@@ -228,6 +221,7 @@ final class CommandQueue {
                 }
                 SentBatch batch = new SentBatch(nextAttempt++, term, nowNanos, commands);
                 batch.whenComplete(throttle.onSent(commands.size() == 1 && sent.isEmpty()));
+                admission.onSent(batch, commands, !waiting.isEmpty());
                 sent.add(batch);
                 BatchHeader header = new BatchHeader(
                         inSession,
@@ -250,6 +244,14 @@ final class CommandQueue {
                         batch.attempt());
             }
         }
+    }
+
+    /** Returns whether a command is left for the next batch. */
+    private boolean prepareBatch(long nowNanos) {
+        admission.dropLate(waiting, nowNanos);
+        int limit = admission.batchLimit(nowNanos);
+        packer.limitCount(nextNumber < smallBatchesUntilNumber ? Math.min(limit, ACKNOWLEDGED_BATCH_SIZE) : limit);
+        return !waiting.isEmpty();
     }
 
     /** Returns whether the transport has capacity; abandoned batches may still be queued for {@code leader}. */
@@ -287,9 +289,12 @@ final class CommandQueue {
         return latestLeader.filter(_ -> term == termOfLatestLeader);
     }
 
-    /** Records that the leader's side effects wait for this proxy's acknowledgements. */
-    void onEffectsHeld() {
-        smallBatchesUntilNumber = nextNumber + 2 * ACKNOWLEDGED_BATCH_SIZE;
+    void onAcknowledgementRequested(ProxyInput.RequestAcknowledgement request) {
+        if (request.holdsEffects()) {
+            smallBatchesUntilNumber = nextNumber + 2 * ACKNOWLEDGED_BATCH_SIZE;
+        } else {
+            sent.onAcknowledgementRequested(request.number());
+        }
     }
 
     /**
@@ -306,6 +311,7 @@ final class CommandQueue {
             return false;
         }
         lastAnswered = command;
+        admission.onAnswered(command);
         boolean isFinal = result instanceof Failed failed
                 ? failed.failure() == ProxyInput.Failure.REJECTED
                 : !(result instanceof ProxyInput.Fenced);
@@ -448,7 +454,7 @@ final class CommandQueue {
                 all.add(command);
             }
         }
-        all.removeIf(CommandQueue::failIfAbandoned);
+        all.removeIf(PendingCommand::failIfAbandoned);
         all.sort(Comparator.comparingLong(command -> command.hasNumber() ? command.number() : Long.MAX_VALUE));
         waiting.clear();
         waiting.addAll(all);
@@ -478,7 +484,7 @@ final class CommandQueue {
             wasLeaderUnready = false;
             sessionRequest.reset();
             mark = 0;
-            waiting.removeIf(CommandQueue::failIfAbandoned);
+            waiting.removeIf(PendingCommand::failIfAbandoned);
         }
         requeue(sent.recallIf(batch -> batch.term() < term));
         // An uncommitted result would not reflect what the new leader does with an earlier command.
@@ -531,6 +537,7 @@ final class CommandQueue {
     /** Removes and returns the commands that have timed out. */
     List<PendingCommand> takeTimedOut(long nowNanos) {
         timeouts.sampleTransfer(nowNanos);
+        admission.dropLate(waiting, nowNanos);
         List<PendingCommand> timedOut = new ArrayList<>();
         long limitNanos = settings.giveUpAfter().toNanos();
         // A tell has no caller with a deadline, so it waits behind any backlog as it would in a mailbox.

@@ -3,6 +3,7 @@ package org.uitto.replicated.internal.proxy;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.ReadToken;
+import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 
@@ -27,6 +28,9 @@ public final class PendingCommand {
 
     /** Whether a leader has reported that it waits for the disk store. A retry gets no such report. */
     boolean isDelayed;
+
+    /** Whether further requests were ready when it was last sent. */
+    boolean wasInFullBatch;
 
     /** Null unless this is a read that some replicas cannot serve. */
     @Nullable
@@ -87,10 +91,18 @@ public final class PendingCommand {
         return ReplyTargets.withoutEnvelope(command) instanceof KeyedCommand;
     }
 
-    /** Returns whether it has an idempotency key, and its ask has ended. Its caller may have repeated it since. */
-    boolean isAbandoned() {
-        return hasKey()
+    /**
+     * Fails it if its ask has ended, and returns whether it has. One that was sent before is still retried, unless it has
+     * an idempotency key: its caller may have repeated it since.
+     */
+    boolean failIfAbandoned() {
+        boolean isAbandoned = (!hasNumber() || hasKey())
                 && replyHandler.replyTo().filter(ReplyTargets::isEndedAsk).isPresent();
+        if (isAbandoned) {
+            replyHandler.failed(
+                    new ReplicationException.UnknownOutcome("The ask ended before its command was answered"));
+        }
+        return isAbandoned;
     }
 
     long acceptedAtNanos() {

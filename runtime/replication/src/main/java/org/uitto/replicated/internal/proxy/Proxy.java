@@ -22,6 +22,7 @@ import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.codec.LocalCopies;
 import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.protocol.AlwaysAdmitted;
 import org.uitto.replicated.internal.protocol.OverloadCounters;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResults;
@@ -104,7 +105,14 @@ public final class Proxy extends AbstractBehavior<Object> {
         LargeMessages messages = LargeMessages.get(context.getSystem());
         ActorRef<Object> self = context.getSelf();
         this.throttle = new BatchThrottle(setup.limits().window(), setup.clock(), () -> self.tell(Flush.INSTANCE));
-        this.commands = new CommandQueue(setup.group(), settings, packer, returnAddress, messages, throttle);
+        this.commands = new CommandQueue(
+                setup.group(),
+                settings,
+                packer,
+                returnAddress,
+                messages,
+                throttle,
+                new AdmissionControl(setup, settings.resendAfter(), this::countOverload));
         this.moved = new MovedCommands(commands, this::now);
         this.reads = new ReadQueue(
                 setup.locator(),
@@ -112,6 +120,7 @@ public final class Proxy extends AbstractBehavior<Object> {
                 packer,
                 returnAddress,
                 commands.timeouts(),
+                new AdmissionControl(setup, settings.suspectAfter(), this::countOverload),
                 replica -> messages.isComing(returnAddress, replica));
         this.tokens = new ReadTokens(setup.group(), history);
         this.undelivered = UndeliveredCommands.get(context.getSystem()).reporterFor(setup.group(), self);
@@ -166,9 +175,7 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onRequestAcknowledgement(RequestAcknowledgement request) {
-        if (request.holdsEffects()) {
-            commands.onEffectsHeld();
-        }
+        commands.onAcknowledgementRequested(request);
         acknowledger.onRequest(request);
         return this;
     }
@@ -248,7 +255,7 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private void accept(Object command, ReplyHandler replyHandler) {
-        if (checkCapacity(replyHandler)) {
+        if (checkCapacity(command, replyHandler)) {
             commands.add(new PendingCommand(command, replyHandler, now()));
         }
     }
@@ -277,14 +284,19 @@ public final class Proxy extends AbstractBehavior<Object> {
         streamsToFlush.clear();
     }
 
-    private boolean checkCapacity(ReplyHandler replyHandler) {
+    private boolean checkCapacity(Object command, ReplyHandler replyHandler) {
         int held = commands.waitingCount() + reads.waitingCount();
-        if (held >= settings.maxWaitingCommands()) {
-            OverloadCounters.of(getContext(), setup.group()).run();
-            replyHandler.failed(new ReplicationException.Overloaded("The proxy of " + setup.group() + " is overloaded: "
-                    + held + " commands are already waiting (uitto.proxy.max-waiting-commands)"));
+        if (held < settings.maxWaitingCommands() || AlwaysAdmitted.appliesTo(command)) {
+            return true;
         }
-        return held < settings.maxWaitingCommands();
+        countOverload();
+        replyHandler.failed(new ReplicationException.Overloaded("The proxy of " + setup.group() + " is overloaded: "
+                + held + " commands are already waiting (uitto.proxy.max-waiting-commands)"));
+        return false;
+    }
+
+    private void countOverload() {
+        OverloadCounters.of(getContext(), setup.group()).run();
     }
 
     private Behavior<Object> onRead(ReadOnlyRequest read, ReplyHandler replyHandler) {
@@ -292,7 +304,7 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onRead(Object request, ReadOnlyRequest read, ReplyHandler replyHandler) {
-        if (checkCapacity(replyHandler)) {
+        if (checkCapacity(read.command(), replyHandler)) {
             PendingCommand pending = new PendingCommand(read.command(), replyHandler, now());
             pending.request = request;
             reads.add(read.consistency(), pending);

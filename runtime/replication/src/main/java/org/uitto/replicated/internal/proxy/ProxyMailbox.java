@@ -18,6 +18,7 @@ import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.part.TransactionScope;
+import org.uitto.replicated.internal.protocol.AlwaysAdmitted;
 import org.uitto.replicated.internal.protocol.DeadlockDetector;
 import org.uitto.replicated.internal.protocol.OverloadCounters;
 import org.uitto.replicated.internal.protocol.ProxyInput;
@@ -30,7 +31,7 @@ import scala.Option;
  * The mailbox of a {@link Proxy}. It holds as many commands that expect a reply as the proxy itself may buffer, and
  * fails each further one immediately as overload, on the sender's thread. This bounds memory use and informs callers
  * even if they send faster than the proxy could reject. Other messages are never rejected, nor are commands that expect
- * no reply.
+ * no reply or are {@link AlwaysAdmitted}.
  *
  * <p>Messages from replicas have priority over all commands, because they free capacity for them.
  */
@@ -131,7 +132,7 @@ public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<Mes
             }
             Optional<Call> call =
                     traceStarter.begin(ReplyTargets.unwrap(command(message)), message instanceof ReadOnlyRequest);
-            if (commands.get() >= capacity) {
+            if (commands.get() >= capacity && !AlwaysAdmitted.appliesTo(command(message))) {
                 overloaded.run();
                 ReplicationException reason = new ReplicationException.Overloaded(
                         receiver.path().name() + " is overloaded: its mailbox holds " + capacity + " commands ("

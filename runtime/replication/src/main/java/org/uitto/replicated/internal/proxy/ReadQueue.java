@@ -49,6 +49,7 @@ final class ReadQueue {
     private final CommandPacker packer;
     private final ActorRef<ProxyInput> returnAddress;
     private final RetryTimeouts timeouts;
+    private final AdmissionControl admission;
     private final Predicate<ActorRef<ReplicaInput>> isReceivingFrom;
 
     private final RetrySchedule indexBackoff;
@@ -89,6 +90,7 @@ final class ReadQueue {
             CommandPacker packer,
             ActorRef<ProxyInput> returnAddress,
             RetryTimeouts timeouts,
+            AdmissionControl admission,
             Predicate<ActorRef<ReplicaInput>> isReceivingFrom) {
         this.locator = locator;
         this.nearest = new NearestReplica(locator);
@@ -96,6 +98,7 @@ final class ReadQueue {
         this.packer = packer;
         this.returnAddress = returnAddress;
         this.timeouts = timeouts;
+        this.admission = admission;
         this.isReceivingFrom = isReceivingFrom;
         this.indexBackoff = new RetrySchedule(settings.suspectAfter());
     }
@@ -114,8 +117,16 @@ final class ReadQueue {
         return pendingRequest.isPresent() || !needsIndex.isEmpty() || ready.containsKey(ReadBatch.BY_LEASE);
     }
 
-    /** Queues a read. */
+    private int pendingCount() {
+        return waitingCount
+                + sent.stream().mapToInt(reads -> reads.batch().pendingCount()).sum();
+    }
+
+    /** Queues a read, or refuses it as overload. */
     void add(Consistency consistency, PendingCommand read) {
+        if (!admission.admits(read, this::pendingCount)) {
+            return;
+        }
         waitingCount++;
         switch (consistency) {
             case Consistency.Local _ -> queue(0, read);
@@ -154,7 +165,7 @@ final class ReadQueue {
     void flush(Optional<LeaderFinder.KnownLeader> known, long nowNanos) {
         Optional<ActorRef<ReplicaInput>> leader = known.map(found -> locator.at(found.contact()));
         leader.ifPresent(found -> requestIndex(known.get(), found, nowNanos));
-        while (!ready.isEmpty() && hasCapacity()) {
+        while (hasCapacity() && hasReady(nowNanos)) {
             long minIndex = ready.firstKey();
             if (minIndex != ReadBatch.BY_LEASE) {
                 send(minIndex, nowNanos);
@@ -164,6 +175,21 @@ final class ReadQueue {
                 return;
             }
         }
+    }
+
+    /** Returns whether a read can be sent, apart from those whose result would come too late. */
+    private boolean hasReady(long nowNanos) {
+        while (!ready.isEmpty()) {
+            ArrayDeque<PendingCommand> first = ready.firstEntry().getValue();
+            int before = first.size();
+            admission.dropLate(first, nowNanos);
+            waitingCount -= before - first.size();
+            if (!first.isEmpty()) {
+                return true;
+            }
+            ready.pollFirstEntry();
+        }
+        return false;
     }
 
     /** A search for another replica may wait for one that is down, which must not delay other reads. */
@@ -219,6 +245,7 @@ final class ReadQueue {
         }
         boolean isSearch = !refused.isEmpty();
         ArrayDeque<PendingCommand> next = isSearch ? refused : reads;
+        packer.limitCount(admission.batchLimit(nowNanos));
         Optional<Packed> packed = locator.isLocal(to) ? Optional.of(packer.local(next)) : packer.serialized(next);
         refused.descendingIterator().forEachRemaining(reads::addFirst);
         waitingCount -= before - reads.size();
@@ -237,6 +264,7 @@ final class ReadQueue {
                 }
             }
             SentBatch batch = new SentBatch(nextAttempt++, 0, nowNanos, message.commands());
+            admission.onSent(batch, message.commands(), !ready.isEmpty());
             sent.add(new SentReads(batch, minIndex, to, contact, isSearch));
             return new ReadBatch(
                     returnAddress,
@@ -282,9 +310,11 @@ final class ReadQueue {
             }
         }
         Optional<PendingCommand> latest = first(batch -> batch.take(result));
-        return latest.isPresent() || result instanceof Failed
+        Optional<PendingCommand> read = latest.isPresent() || result instanceof Failed
                 ? latest
                 : first(batch -> batch.takeNumber(result.number()));
+        read.ifPresent(admission::onAnswered);
+        return read;
     }
 
     private Optional<PendingCommand> first(Function<SentBatch, Optional<PendingCommand>> taking) {
@@ -370,6 +400,7 @@ final class ReadQueue {
      */
     List<PendingCommand> tick(long nowNanos) {
         resumePaused();
+        var _ = hasReady(nowNanos);
         wasRequestOverdue = pendingRequest.isPresent() && indexBackoff.isDue(nowNanos);
         if (wasRequestOverdue) {
             localReplica = Optional.empty();
@@ -388,6 +419,7 @@ final class ReadQueue {
     private boolean isOverdue(SentReads reads, long nowNanos) {
         long lateNanos = nowNanos
                 - reads.batch().sampleProgress(nowNanos)
+                - admission.extraPatienceNanos(nowNanos)
                 - RetrySchedule.nanosAfter(
                         settings.suspectAfter(), reads.batch().sendCount());
         return lateNanos >= RetryTimeouts.MAX_SUSPENSION_NANOS

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 
 /** A batch of consecutively numbered commands in flight. Not thread-safe. */
@@ -33,7 +34,9 @@ final class SentBatch {
     private boolean hasNewResults;
     private boolean isDelayed;
     private long progressNanos;
-    private Listener listener = _ -> {};
+    private long resultBytes;
+    private boolean wasRecalled;
+    private final List<Listener> listeners = new ArrayList<>(2);
 
     /**
      * Records a sent batch.
@@ -62,9 +65,14 @@ final class SentBatch {
         this.oldestAcceptedAtNanos = sentAtNanos - oldestAgeNanos;
     }
 
-    /** Sets the listener that is called when no command is pending any more. */
+    /** Adds a listener that is called when no command is pending any more. */
     void whenComplete(Listener onComplete) {
-        listener = onComplete;
+        listeners.add(onComplete);
+    }
+
+    /** Returns the size of the serialized replies so far. */
+    long resultBytes() {
+        return resultBytes;
     }
 
     long attempt() {
@@ -108,6 +116,15 @@ final class SentBatch {
         return isDelayed;
     }
 
+    /** Returns whether a command has left it without a result. */
+    boolean wasRecalled() {
+        return wasRecalled;
+    }
+
+    int pendingCount() {
+        return pendingCount;
+    }
+
     boolean isComplete() {
         return pendingCount == 0;
     }
@@ -127,6 +144,11 @@ final class SentBatch {
     Optional<PendingCommand> take(CommandResult result) {
         boolean isOurs = result.attempt() == attempt || result.attempt() == CommandResult.ANY_ATTEMPT;
         boolean isCommitted = result.attempt() == CommandResult.ANY_ATTEMPT && sendCount == 1;
+        if (isOurs
+                && result instanceof ProxyInput.Replied replied
+                && peek(result.number()).isPresent()) {
+            resultBytes += replied.value().length();
+        }
         return isOurs ? takeNumber(result.number(), isCommitted) : Optional.empty();
     }
 
@@ -157,7 +179,7 @@ final class SentBatch {
         commands[index] = null;
         pendingCount--;
         if (pendingCount == 0) {
-            listener.onComplete(isCommitted);
+            listeners.forEach(listener -> listener.onComplete(isCommitted));
         }
         return Optional.of(command);
     }
@@ -173,6 +195,7 @@ final class SentBatch {
         for (int index = 0; index < commands.length; index++) {
             PendingCommand command = commands[index];
             if (command != null && chosen.test(command)) {
+                wasRecalled = true;
                 take(index, false).ifPresent(taken::add);
             }
         }

@@ -88,7 +88,9 @@ final class CommandBatchHandler<Command, Event, State> {
         leadership.beginBatch();
         for (long number = fromNumber; number < firstNumber + decoded.count(); number++) {
             Object command = decoded.commands().get((int) (number - firstNumber));
-            if (isLoading || !leadership.handle(session, origin(batch, number, command, decoded.contexts()), command)) {
+            if (isLoading
+                    || (number > fromNumber && leadership.yieldIfDue(session, batch, number))
+                    || !leadership.handle(session, origin(batch, number, command, decoded.contexts()), command)) {
                 session.queue(number, batch);
                 if (leadership.isBlocked(session)) {
                     unfinished.put(session, new Decoded(batch, decoded));

@@ -25,6 +25,7 @@ import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.internal.codec.ErrorReplies.ErrorReply;
 import org.uitto.replicated.internal.compatibility.PaddedNumber;
+import org.uitto.replicated.internal.copy.ResultStandIns;
 import org.uitto.replicated.internal.effect.CommandDescription;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.part.KeyOwner;
@@ -379,6 +380,7 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
         messages.registrations().register(LogCommand.RetirePart.class, RETIRE_PART);
         messages.registrations().register(LogCommand.PartRetired.class, PART_RETIRED);
         messages.registrations().register(LogCommand.RepeatPurge.class, REPEAT_PURGE);
+        ResultStandIns.register(messages.registrations());
     }
 
     private static void addOperations(MessageRegistry messages, ActorRefSerializer refs, KryoLimits limits) {

@@ -20,6 +20,9 @@ public final class LeaderSession {
     /** Further early batches are dropped, and retried by the proxy. */
     private static final int MAX_QUEUED_BATCHES = 16;
 
+    private static final int LARGE_RESULT_BYTES = 64 << 10;
+    private static final int MAX_UNACKNOWLEDGED_BYTES = 16 << 20;
+
     final ActorRef<ProxyInput> proxy;
     private final ReadOnlyResults results = new ReadOnlyResults();
 
@@ -40,6 +43,9 @@ public final class LeaderSession {
 
     /** Tests whether the proxy has completed a command before an earlier one. */
     private LongPredicate isComplete = _ -> false;
+
+    /** The size of the large results since the last one that was awaited. */
+    private long largeResultBytes;
 
     long latestAttempt;
     private boolean isIdle;
@@ -125,15 +131,28 @@ public final class LeaderSession {
         awaitedAcknowledgement = Math.max(awaitedAcknowledgement, number + 1);
     }
 
+    /** Records the size of a result. The leader holds those of a proxy until it has them, so many large ones make it wait. */
+    public void onResult(CommandOrigin origin, int lengthBytes) {
+        largeResultBytes += lengthBytes >= LARGE_RESULT_BYTES && origin.header().acknowledges() ? lengthBytes : 0;
+        if (largeResultBytes >= MAX_UNACKNOWLEDGED_BYTES) {
+            largeResultBytes = 0;
+            awaitAcknowledgement(origin.number());
+        }
+    }
+
     /** Asks the proxy for the acknowledgement that would release the queued batches, if there are any. */
     public void requestAcknowledgement(ReplyBatcher replies) {
         Map.Entry<Long, CommandBatch> first = queued.firstEntry();
-        if (first != null
-                && first.getKey() != requestedFor
-                && first.getValue().header().acknowledges()) {
-            requestedFor = first.getKey();
-            BatchHeader header = first.getValue().header();
-            replies.tell(proxy, new RequestAcknowledgement(header.term(), header.session(), first.getKey() - 1, false));
+        if (first != null) {
+            requestAcknowledgement(replies, first.getValue().header(), first.getKey());
+        }
+    }
+
+    /** Asks the proxy to acknowledge the commands before {@code number}, with which the session will continue. */
+    public void requestAcknowledgement(ReplyBatcher replies, BatchHeader header, long number) {
+        if (number != requestedFor && header.acknowledges()) {
+            requestedFor = number;
+            replies.tell(proxy, new RequestAcknowledgement(header.term(), header.session(), number - 1, false));
         }
     }
 

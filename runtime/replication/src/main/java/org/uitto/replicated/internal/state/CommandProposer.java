@@ -30,6 +30,7 @@ import org.uitto.replicated.internal.machine.TemporaryRejectionException;
 import org.uitto.replicated.internal.machine.Traced;
 import org.uitto.replicated.internal.part.CallHandler;
 import org.uitto.replicated.internal.part.ProcedureCall;
+import org.uitto.replicated.internal.part.TransactionOutcome;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Delayed;
@@ -320,6 +321,9 @@ final class CommandProposer<Command, Event, State> {
     private ReadOnlyResult resultOf(QueuedCommand<Command> queued, Decision<Event, State> decision) {
         try {
             Object reply = EffectRunner.replyFor(queued.origin, decision);
+            if (queued.session != null && reply instanceof TransactionOutcome.Done done) {
+                queued.session.onResult(queued.origin, done.bytes().length);
+            }
             String unhandled = reply == null ? decision.unhandledReason() : null;
             return unhandled == null
                     ? new ReadOnlyResult(queued.origin, reply, null, replySerializer)
@@ -457,6 +461,9 @@ final class CommandProposer<Command, Event, State> {
         }
         machine.onNotice(decision.state(), new ReplicaNotice.Proposed(decision));
         speculative = decision.state();
+        if (session != null && replyBytes.isPresent()) {
+            session.onResult(origin, replyBytes.get().length);
+        }
         fences.onProposed(queued, decision);
         for (Event event : events) {
             if (entities.subjectOf(event).impact() != EntityAddressing.Impact.NONE) {

@@ -28,6 +28,7 @@ import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.memory.GroupMemoryLimit;
 import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.protocol.AlwaysAdmitted;
 import org.uitto.replicated.internal.protocol.ProxyAddress;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
@@ -53,6 +54,8 @@ import org.uitto.replicated.internal.state.HandledCommand.Proposed;
  * leadership ends.
  */
 public final class LeaderTermState<Command, Event, State> {
+    /** After this time in one batch, the leader commits what it has, and serves other proxies, reads, timers and operators. */
+    private static final long SLICE_MILLIS = 20;
 
     /**
      * The parameters of a leadership.
@@ -97,7 +100,7 @@ public final class LeaderTermState<Command, Event, State> {
     /** The sessions whose next command waits for a mailbox that it cannot enter. */
     private final Set<LeaderSession> blockedSessions = new LinkedHashSet<>();
 
-    /** The sessions whose next commands wait for the store. */
+    /** The sessions whose next commands wait for the store, or for their next time slice. */
     private final Set<LeaderSession> loadingSessions = new HashSet<>();
 
     private final LeadershipConfirmations confirmations = new LeadershipConfirmations();
@@ -106,6 +109,7 @@ public final class LeaderTermState<Command, Event, State> {
     private final Queue<ActorRef<ProxyInput>> sessionRequesters = new ArrayDeque<>();
 
     private boolean isCleanupScheduled;
+    private long sliceStartMillis;
 
     /** @param uncommitted the result of the uncommitted part of the log when this leadership began */
     public LeaderTermState(
@@ -321,12 +325,31 @@ public final class LeaderTermState<Command, Event, State> {
         if (store == null || store.isLoaded(proposer.speculative, commands)) {
             return false;
         }
+        store.load(proposer.speculative, commands, suspend(session));
+        return true;
+    }
+
+    /**
+     * Suspends a session whose batch has used up its time slice, until the replica has handled its other messages. Returns
+     * whether it has done so.
+     */
+    public boolean yieldIfDue(LeaderSession session, CommandBatch batch, long nextNumber) {
+        if (setup.clock().getAsLong() - sliceStartMillis < SLICE_MILLIS) {
+            return false;
+        }
+        mailboxes.execute(suspend(session));
+        // The acknowledgements also cover the commands that the proxy gives up meanwhile, which are then skipped.
+        session.requestAcknowledgement(replies, batch.header(), nextNumber);
+        return true;
+    }
+
+    /** Returns the task that lets the session continue. */
+    private Runnable suspend(LeaderSession session) {
         loadingSessions.add(session);
-        store.load(proposer.speculative, commands, () -> {
+        return () -> {
             loadingSessions.remove(session);
             blockedSessions.add(session);
-        });
-        return true;
+        };
     }
 
     /** Likewise for a command from a mailbox, which returns there. */
@@ -365,6 +388,7 @@ public final class LeaderTermState<Command, Event, State> {
     public void beginBatch() {
         deduplicator.beginBatch();
         slowHandlers.start();
+        sliceStartMillis = setup.clock().getAsLong();
     }
 
     /**
@@ -385,7 +409,7 @@ public final class LeaderTermState<Command, Event, State> {
                 proposer.markRepeated(origin, entityId);
             }
             origin.handling().ended("repeated");
-        } else if (isOverloaded()) {
+        } else if (isOverloaded() && !AlwaysAdmitted.appliesTo(command)) {
             fail(origin, Failure.OVERLOADED, overloadMessage());
             return true; // Later commands wait until the proxy has retried it or given it up.
         } else if (fenced != null) {
@@ -402,6 +426,9 @@ public final class LeaderTermState<Command, Event, State> {
                     Rejection.of(setup.dispute().get().orElseThrow()));
         } else if (mustWait || !dispatch(session, accept(session, origin, command, entityId))) {
             origin.handling().ended("deferred");
+            if (isOverloaded()) {
+                blockedSessions.add(session); // Otherwise its batch would be offered again at once, to be refused.
+            }
             return false;
         }
         session.onHandled(origin.number());

@@ -137,6 +137,22 @@ class CommandOrderTest {
     }
 
     @Test
+    void aSlowBatchIsProposedInSlicesAndSkipsWhatIsGivenUpMeanwhile() {
+        harness.acknowledges = true;
+        Words.Command slow = new Words.Act((effect, _) -> {
+            harness.elapsedMillis.addAndGet(20);
+            harness.replica.tell(new Acknowledgement(SESSION, 4, new BitSet()));
+            return effect.none();
+        });
+
+        harness.sendLocal(harness.say("one"), slow, withdraw, harness.say("two"));
+
+        assertEquals(1, harness.proposed().payloads().count());
+        assertEquals(1, harness.proposed().payloads().count());
+        assertEquals(0, calls.get());
+    }
+
+    @Test
     void aCommandThatWasGivenUpDoesNotTakeEffectAfterALaterOne() {
         harness.acknowledges = true;
         harness.sendNumbered(2, false, harness.say("deposit"));

@@ -405,8 +405,8 @@ public class ProceduresTest {
                 all.values().stream()
                         .collect(Collectors.summarizingLong(pet -> pet.name().length())))));
         for (int repeat = 0; repeat < 2; repeat++) {
-            Report stored = (Report)
-                    joined(transactions.withIdempotencyKey("anna", "jdk", "report").call(report));
+            Report stored = (Report) joined(
+                    transactions.withIdempotencyKey("anna", "jdk", "report").call(report));
             assertEquals(expected, List.copyOf(stored.pets()));
             assertEquals(Map.entry("two", expected.subList(0, 2)), stored.first());
             LongSummaryStatistics lengths = stored.lengths();

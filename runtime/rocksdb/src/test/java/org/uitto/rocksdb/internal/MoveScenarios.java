@@ -830,6 +830,20 @@ abstract class MoveScenarios {
     }
 
     @Test
+    void anErasureDropsTheResultsInAFormerLog() {
+        create(LINE, List.of("a"));
+        ActorSystem<Void> system = start("a", "");
+        Transactions once = Transactions.of(system).withIdempotencyKey("anna", "k", "add");
+        join(submit(once, system, "anna", "once"));
+        join(move(system, BOX, "other"));
+
+        join(EntityErasure.of(system).erase(BOX, "anna", TIMEOUT));
+
+        assertRefused("before the erasure", submit(once, system, "anna", "once"));
+        assertEquals(List.of(), items(system, BOX, "anna"));
+    }
+
+    @Test
     void aTransactionFindsAKeyThatWasCommittedBetweenItsLookupAndAMove() {
         create(LINE, List.of("a"));
         ActorSystem<Void> system = start("a", "");

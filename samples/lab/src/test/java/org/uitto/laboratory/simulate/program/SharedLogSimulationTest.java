@@ -3,6 +3,7 @@ package org.uitto.laboratory.simulate.program;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -13,6 +14,7 @@ import org.uitto.laboratory.simulate.ClusterPreset;
 import org.uitto.laboratory.simulate.SeedSearch;
 import org.uitto.laboratory.simulate.cluster.Operation;
 import org.uitto.laboratory.simulate.cluster.OperatorAction;
+import org.uitto.laboratory.simulate.cluster.SimulatedOperator;
 
 /** Runs the generated programs with a shared log, of which the reference model does not know. */
 class SharedLogSimulationTest {
@@ -144,9 +146,23 @@ class SharedLogSimulationTest {
     @Test
     void aCallerRunsTheProceduresThatItsLeaderLacksOrHasWithOtherFields() {
         assertChoices(
-                run(ClusterPreset.SHARED_RELEASES, 2, 7),
+                run(ClusterPreset.SHARED_RELEASES, 7, 12),
                 "PROCEDURE: FALLBACK FOR CHANGE_PROCEDURE",
                 "PROCEDURE: FALLBACK FOR REPLACE_PROCEDURE");
+    }
+
+    @Tag("thorough")
+    @Test
+    void aRepeatGetsNoErasedResult() {
+        Set<String> choices = new TreeSet<>();
+        for (long seed : List.of(3, 5, 8)) {
+            choices.addAll(ClusterPreset.SHARED_PROGRAMS
+                    .run(seed, Collections.nCopies(3, Operation.ERASE), 0, SimulatedOperator::performAny)
+                    .faults()
+                    .keySet());
+        }
+
+        assertChoices(choices, "PROGRAM: KEYS", "TRANSACTION: IdempotencyKeyReused", "PROCEDURE: IdempotencyKeyReused");
     }
 
     @Tag("thorough")

@@ -209,7 +209,7 @@ public final class HistoryStore extends LogJournalActor {
         PurgeUpTo next = new PurgeUpTo(lastSequenceNr(), request.deleted());
         org.apache.pekko.actor.ActorRef self = getSelf();
         lastTimeMillis = 0;
-        var unused = findFirst(lastSequenceNr() + 1, _ -> true).thenRun(() -> self.tell(next, self));
+        var _ = findFirst(lastSequenceNr() + 1, _ -> true).thenRun(() -> self.tell(next, self));
     }
 
     private void purgeUpTo(PurgeUpTo request) {

@@ -247,7 +247,7 @@ public final class RewritableHistory extends LogJournalActor {
 
         private <T> void await(CompletableFuture<T> result, Consumer<T> then) {
             ActorRef self = getSelf();
-            var unused = result.whenComplete((_, _) -> self.tell(
+            var _ = result.whenComplete((_, _) -> self.tell(
                     new Task(() -> {
                         if (!equals(copy)) {
                             return;

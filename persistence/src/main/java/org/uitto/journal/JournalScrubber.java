@@ -56,7 +56,7 @@ public final class JournalScrubber implements Extension {
         CompletableFuture<Void> previous = idle;
         next = done;
         idle = paused;
-        var unused = previous.thenRun(() -> start(plugin, done, paused));
+        var _ = previous.thenRun(() -> start(plugin, done, paused));
         return done;
     }
 

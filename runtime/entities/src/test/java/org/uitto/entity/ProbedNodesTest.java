@@ -103,7 +103,7 @@ class ProbedNodesTest {
                                 .allMatch(node ->
                                         Raft.get(node).operations().contacts().size() == NODE_COUNT));
             }
-            var unused = probes.scheduleAtFixedRate(() -> probe(nodes), 0, 5, TimeUnit.SECONDS);
+            var _ = probes.scheduleAtFixedRate(() -> probe(nodes), 0, 5, TimeUnit.SECONDS);
             measure(nodes, NODE_COUNT / 3);
 
             nodes.forEach(node -> ClusterSharding.get(node)

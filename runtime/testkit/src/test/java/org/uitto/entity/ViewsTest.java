@@ -561,7 +561,7 @@ class ViewsTest {
         cluster.hostsType = false;
         cluster.restartAll();
         // A node without groups reads its protocol version only after a first request.
-        var unused = operationsOn(CLIENT).planRetirement(Notebook.KEY.group(), TIMEOUT);
+        var _ = operationsOn(CLIENT).planRetirement(Notebook.KEY.group(), TIMEOUT);
         cluster.settle();
 
         cluster.join(operationsOn(CLIENT).retire(Notebook.KEY.group(), TIMEOUT));

@@ -139,7 +139,7 @@ class DiskStoreFaultsTest {
                 .split(TextEntity.KEY, (widest.minSlice() + widest.maxSlice() + 1) / 2, timeout);
         cluster.nodes.start(node);
         if (phase == Phase.SPLIT) {
-            var unused = split.apply(TIMEOUT);
+            var _ = split.apply(TIMEOUT);
         }
         waitAtMost(TIMEOUT)
                 .alias(phase.name())

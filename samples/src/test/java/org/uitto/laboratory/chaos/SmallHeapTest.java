@@ -81,7 +81,7 @@ class SmallHeapTest {
             nodes.start("b", HEAP_MIB, "-XX:+UseG1GC");
             nodes.count();
             nodes.await("a", status -> {
-                var unused = Raft.get(nodes.client)
+                var _ = Raft.get(nodes.client)
                         .operations()
                         .transferLeadership(GROUP, Optional.of(new NodeId("a")), TIMEOUT);
                 return status.group().leader().equals(Optional.of(new NodeId("a")));

@@ -70,7 +70,7 @@ final class DepositLoad {
     }
 
     private static void printNodes(Operations operations) {
-        var unused = operations
+        var _ = operations
                 .nodes()
                 .status(STATUS_TIMEOUT)
                 .thenAccept(status -> status.ifPresent(known -> known.nodes().stream()

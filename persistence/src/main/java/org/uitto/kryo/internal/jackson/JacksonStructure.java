@@ -337,7 +337,7 @@ public final class JacksonStructure {
         aliases.forEach(properties::putIfAbsent);
         if (type.raw().isRecord()) { // Its constructor has a parameter even for an ignored component.
             JacksonObject bean = config.get("introspect", type.javaType);
-            var unused = bean.list("findProperties"); // Collects the ignored names.
+            var _ = bean.list("findProperties"); // Collects the ignored names.
             bean.list("getIgnoredPropertyNames").forEach(name -> properties.remove(name.toString()));
         }
         ignoredByJackson(type).forEach(properties::remove);

@@ -97,7 +97,7 @@ public final class JacksonVersionCheck {
         }
 
         List<String> recorded() {
-            var unused = facts.all(); // Describes the class.
+            var _ = facts.all(); // Describes the class.
             List<String> all = facts.find(ClassFacts.Kind.JACKSON_STRUCTURE, prefix);
             return description.isEmpty() ? List.of() : all;
         }
@@ -199,7 +199,7 @@ public final class JacksonVersionCheck {
 
     /** Records the class of {@code value}, if its serializer is Jackson's. */
     public void add(Serializer serializer, Object value) {
-        var unused = classOf(serializer, value);
+        var _ = classOf(serializer, value);
     }
 
     private Optional<LocalClass> classOf(Serializer serializer, Object value) {

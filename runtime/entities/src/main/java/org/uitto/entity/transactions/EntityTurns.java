@@ -25,7 +25,7 @@ final class EntityTurns {
 
         /** A turn that is given up before its start does not let the next one overtake. */
         void end() {
-            var unused = start.thenRun(() -> {
+            var _ = start.thenRun(() -> {
                 last.remove(entity, ended);
                 ended.complete(Done.done());
             });

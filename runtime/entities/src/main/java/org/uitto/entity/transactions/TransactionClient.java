@@ -174,7 +174,7 @@ final class TransactionClient implements Extension {
     <T> T awaitProcedure(CompletionStage<T> call, Duration timeout, boolean isRead) {
         CompletionStage<Boolean> ended = call.handle((_, _) -> true);
         try {
-            var unused = isRead ? awaitRead(ended, timeout) : await(ended, timeout);
+            var _ = isRead ? awaitRead(ended, timeout) : await(ended, timeout);
             return call.toCompletableFuture().join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof ReplicationException own) {

@@ -94,7 +94,7 @@ public final class DeploymentCheck {
         List<String> voters = own.stream().flatMap(this::votersOf).distinct().toList();
         CompletableFuture<Boolean> hasMajority = new CompletableFuture<>();
         AtomicInteger replyCount = new AtomicInteger();
-        var unused = StageResults.all(voters.stream()
+        var _ = StageResults.all(voters.stream()
                         .map(contact -> admin.census()
                                 .node(contact, CensusScope.STARTED, timeout)
                                 .thenAccept(node -> {

@@ -88,7 +88,7 @@ public final class ViewLossCheck implements RoleObserver {
             }
             isPolling = true;
             nextPoll = Deadline.in(system, RETRY_INTERVAL);
-            var unused = StageResults.byKey(configuration.members().keySet(), this::statusOf)
+            var _ = StageResults.byKey(configuration.members().keySet(), this::statusOf)
                     .thenAccept(statuses -> {
                         Optional<ViewStatus> awaited = configuration.voters().stream()
                                 .filter(node -> !configuration.target().contains(node))

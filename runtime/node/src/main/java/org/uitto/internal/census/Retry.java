@@ -67,7 +67,7 @@ public record Retry(Duration pause, Duration limit) {
 
         @Override
         public void run() {
-            var unused = completedFuture(attempt)
+            var _ = completedFuture(attempt)
                     .thenCompose(Supplier::get)
                     .handle((value, failure) -> {
                         if (failure == null) {

@@ -99,7 +99,7 @@ public final class ClusterNameCheck {
     /** A node with another name is asked again each time, because it may have been corrected. */
     private synchronized void check(
             String address, Supplier<CompletionStage<Optional<String>>> request, Runnable action) {
-        var unused = requests.compute(
+        var _ = requests.compute(
                         address,
                         (_, last) ->
                                 last == null || last.isDone() ? request.get().toCompletableFuture() : last)

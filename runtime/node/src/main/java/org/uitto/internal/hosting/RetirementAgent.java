@@ -65,7 +65,7 @@ final class RetirementAgent {
 
     Behavior<Retire> behavior() {
         return Behaviors.supervise(Behaviors.<Retire>receiveMessage(request -> {
-                    var unused = CompletableFuture.completedFuture(request)
+                    var _ = CompletableFuture.completedFuture(request)
                             .thenComposeAsync(
                                     this::execute,
                                     environment.system().dispatchers().lookup(DispatcherSelector.blocking()))

@@ -154,7 +154,7 @@ public final class GroupInventory {
     private void askIfChanged(NodeRecord node, NodeState state, RegistryClient client, Executor monitor) {
         if (!isUpToDate(node.id(), Optional.of(state)) && asking.add(node.id())) {
             long version = initialVersion;
-            var unused = client.unstartedGroups(node.address())
+            var _ = client.unstartedGroups(node.address())
                     .thenCompose(stored -> client.replicas(node.address(), Optional.empty())
                             .thenAcceptAsync(
                                     replicas -> onListed(node.id(), state, stored, replicas, version), monitor))

@@ -150,7 +150,7 @@ final class Coordinator {
     private void survey(List<NodeHealth> nodes) {
         isBusy = true;
         Map<NodeId, List<ReplicaSummary>> replicas = new ConcurrentSkipListMap<>();
-        var unused = CompletableFuture.allOf(nodes.stream()
+        var _ = CompletableFuture.allOf(nodes.stream()
                         .filter(NodeHealth::isResponsive)
                         .map(node -> client.replicas(node.record().address(), Optional.empty())
                                 .thenAccept(found -> replicas.put(node.id(), found))
@@ -244,7 +244,7 @@ final class Coordinator {
         private void start(Step step) {
             running.add(step);
             record(step.move().describe() + ", because " + step.reason() + ".");
-            var unused = balancing
+            var _ = balancing
                     .carryOut(step.move(), MOVE_TIMEOUT)
                     .exceptionally(failure -> new MoveOutcome(MoveOutcome.Result.REFUSED, failure.toString()))
                     .thenAcceptAsync(outcome -> onOutcome(step, outcome), actor);

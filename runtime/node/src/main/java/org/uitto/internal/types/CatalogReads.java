@@ -52,7 +52,7 @@ final class CatalogReads {
         boolean isRead = typeCounts.getOrDefault(log, 0) >= typeNumber;
         if (!isRead && inProgress.add(log)) {
             int count = typeCount.get();
-            var unused = ask(
+            var _ = ask(
                             log,
                             replyTo ->
                                     new ReadOnlyRequest(Consistency.linearizable(), new LogCommand.GetParts(replyTo)))

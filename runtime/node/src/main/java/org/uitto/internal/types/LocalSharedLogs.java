@@ -145,7 +145,7 @@ final class LocalSharedLogs {
         for (GroupId group : List.copyOf(started.keySet())) {
             if (!listed().contains(group) && !unlisted.contains(group) && !isNeeded.test(group)) {
                 started.remove(group);
-                var unused = hosting.stop(group);
+                var _ = hosting.stop(group);
             }
         }
     }

@@ -55,7 +55,7 @@ final class OwnGroupCloser {
             closed.remove(part);
         } else if (closed.add(part)) {
             synchronized (ownGroupsLock) {
-                var unused = hosting.get().stop(part).thenRun(() -> actor.execute(() -> writeMarker(part)));
+                var _ = hosting.get().stop(part).thenRun(() -> actor.execute(() -> writeMarker(part)));
             }
         }
     }
@@ -71,7 +71,7 @@ final class OwnGroupCloser {
                                 part, environment.settings().node().orElseThrow(), 1),
                         done),
                 "uitto-part-marker-" + environment.nextIncarnation());
-        var unused = done.exceptionally(failure -> {
+        var _ = done.exceptionally(failure -> {
             environment
                     .log()
                     .warn(

@@ -79,7 +79,7 @@ class AdminClientTest {
     @Test
     void asksTheSuccessorOfAReplicaThatRestarts() {
         TestProbe<ReplicaInput> successor = kit.createTestProbe();
-        var unused = request(Duration.ofSeconds(90));
+        var _ = request(Duration.ofSeconds(90));
 
         running.put(GROUP, successor.ref());
 

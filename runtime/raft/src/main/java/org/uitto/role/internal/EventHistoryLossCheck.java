@@ -216,7 +216,7 @@ public final class EventHistoryLossCheck implements RoleObserver {
             if (isComplete() || change.isCancelled) {
                 return;
             }
-            var unused = change.read(node, from)
+            var _ = change.read(node, from)
                     .thenCompose(page -> page.map(own -> nextAfter(own, from))
                             .orElseGet(() -> CompletableFuture.completedFuture(from)))
                     .whenCompleteAsync(

@@ -265,7 +265,7 @@ final class RepairCluster extends SimulatedCluster {
 
     private void sendNext(int number) {
         if (isLoaded) {
-            var unused = add(groups.get(number % groups.size()), 1).whenComplete((_, failure) -> {
+            var _ = add(groups.get(number % groups.size()), 1).whenComplete((_, failure) -> {
                 if (failure == null) {
                     acknowledgedCount++;
                 } else {

@@ -87,7 +87,7 @@ public final class AutoSplitter {
     private void split(SliceRange range, Decision decision) {
         String group = range.groupOf(key);
         isSplitting = true;
-        var unused = new SplitRequest(router, key, _ -> decision.firstSlice(), SPLIT_TIMEOUT)
+        var _ = new SplitRequest(router, key, _ -> decision.firstSlice(), SPLIT_TIMEOUT)
                 .onlyIf(layout -> requireAllowed(layout, range))
                 .run()
                 .whenComplete((_, failure) -> {

@@ -95,7 +95,7 @@ public final class MoveAdmission {
         String reason = "node " + node.name() + " " + obstacle.get();
         LOG.warn("The move of entity type {} is refused, because {}.", key.name(), reason);
         // If this request is lost, the move is cancelled when its new group has not started in time.
-        var unused = node.<GroupLayout>ask(
+        var _ = node.<GroupLayout>ask(
                 key.group(), replyTo -> new SplitCommand.UpdateSplit<>(split.cancelled(reason), replyTo), TIMEOUT);
     }
 

@@ -100,7 +100,7 @@ public final class SplitCoordinator {
             warnedAtNanos = sinceNanos;
             problem = "";
         }
-        var unused = completedFuture(Duration.ofNanos(node.nanoTime() - sinceNanos))
+        var _ = completedFuture(Duration.ofNanos(node.nanoTime() - sinceNanos))
                 .thenCompose(elapsed -> nextPhase(split, elapsed))
                 .thenCompose(next -> next.map(
                                 phase -> record(phase == Phase.CANCELLED ? cancelled(split) : split.in(phase)))

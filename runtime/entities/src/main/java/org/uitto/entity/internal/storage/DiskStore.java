@@ -190,7 +190,7 @@ public final class DiskStore implements StoredRows.Source {
 
     /** Runs a task of the working copy, and after it {@code then} on the replica's thread. Thread-safe. */
     public void submit(Runnable task, Runnable then) {
-        var unused = copy.submit(() -> {
+        var _ = copy.submit(() -> {
                     task.run();
                     return then;
                 })

@@ -90,7 +90,7 @@ class CacheBudgetTest {
     @Test
     void aCacheTakesNoPartBeforeItsFirstUseOrAfterItHasLeft() {
         CacheBudget budget = budget("10%", Double.NaN);
-        var unused = new IdleCache(budget); // Its replica has failed to start.
+        var _ = new IdleCache(budget); // Its replica has failed to start.
         IdleCache stopped = new IdleCache(budget);
         stopped.share.leave();
         stopped.resize(20 * MB);

@@ -94,7 +94,7 @@ final class ExceptionCodec {
             if (!isCopyOf(exception, copy)) {
                 throw new IllegalArgumentException("its message depends on a field that is not serialized");
             }
-            var unused = copy.getCause(); // Throws if the class casts a cause that was replaced.
+            var _ = copy.getCause(); // Throws if the class casts a cause that was replaced.
             return output.toBytes();
         } catch (Throwable e) {
             throw new IllegalArgumentException(

@@ -77,7 +77,7 @@ final class Acknowledger {
         forwardedTo.clear();
         Acknowledgement acknowledgement = commands.acknowledgementFor(request.session());
         commands.leaderOf(request.term()).ifPresent(leader -> {
-            var unused = flushed.thenRun(() -> leader.tell(acknowledgement));
+            var _ = flushed.thenRun(() -> leader.tell(acknowledgement));
         });
     }
 }

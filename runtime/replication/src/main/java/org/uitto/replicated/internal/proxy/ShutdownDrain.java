@@ -68,7 +68,7 @@ public final class ShutdownDrain implements Extension {
                         .thenCompose(isDrained ->
                                 isDrained ? CompletableFuture.<Void>completedFuture(null) : request(proxies, true))
                         .thenApply(_ -> failHeld()));
-        var unused = CompletionStageConverter.direct(system.getWhenTerminated()).thenRun(this::failHeld);
+        var _ = CompletionStageConverter.direct(system.getWhenTerminated()).thenRun(this::failHeld);
     }
 
     private Done failHeld() {
@@ -90,7 +90,7 @@ public final class ShutdownDrain implements Extension {
     /** Repeats until no router has held a command during a round, because a split moves commands from one proxy to another. */
     private void drain(Collection<ActorRef<Object>> proxies, CompletableFuture<Boolean> drained) {
         long releasesBefore = releaseCount();
-        var unused = request(proxies, false).thenRun(() -> {
+        var _ = request(proxies, false).thenRun(() -> {
             if (routers.stream().noneMatch(CommandRouter::delaysShutdown) && releaseCount() == releasesBefore) {
                 drained.complete(true);
             } else if (!drained.isDone()) {

@@ -32,7 +32,7 @@ public final class UndeliveredCommands implements Extension {
     private UndeliveredCommands(ActorSystem<?> system) {
         this.system = system;
         this.log = RateLimitedLogger.of(system).on(LoggerFactory.getLogger(UndeliveredCommands.class));
-        var unused = CompletionStageConverter.direct(system.getWhenTerminated()).thenRun(this::logTotal);
+        var _ = CompletionStageConverter.direct(system.getWhenTerminated()).thenRun(this::logTotal);
     }
 
     public static UndeliveredCommands get(ActorSystem<?> system) {

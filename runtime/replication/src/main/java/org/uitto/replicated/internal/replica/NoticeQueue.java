@@ -128,7 +128,7 @@ final class NoticeQueue<State> {
                 if (notices.peek() instanceof StateReplaced && replica.applied.isComparable()) {
                     opened = opened.thenCombine(replacement.start(), (snapshot, _) -> snapshot);
                 }
-                var unused = opened.whenComplete((_, _) -> replica.execute(() -> {}));
+                var _ = opened.whenComplete((_, _) -> replica.execute(() -> {}));
             }
         }
         return opened == null || opened.isDone();

@@ -102,7 +102,7 @@ final class PartFiles {
     }
 
     void delete(String folder) {
-        var unused = disk.call(store -> {
+        var _ = disk.call(store -> {
             store.delete(folder);
             return folder;
         });

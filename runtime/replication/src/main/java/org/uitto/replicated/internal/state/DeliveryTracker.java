@@ -122,7 +122,7 @@ public final class DeliveryTracker {
         void request(boolean holdsEffects) {
             ActorRef<ReplicaInput> self = context.getSelf();
             ReplicaInput flushed = new ReplicaInput.Flushed(term, address, sent);
-            var unused = RemoteFlush.start(context, address).thenAccept(hasArrived -> {
+            var _ = RemoteFlush.start(context, address).thenAccept(hasArrived -> {
                 if (hasArrived) {
                     self.tell(flushed);
                 }

@@ -100,7 +100,7 @@ final class SimulatedClients<Command> {
                 isTell,
                 replyRef -> pendingCommand.register(command.apply(replyRef), replyRef));
         pendingCommand.result = result;
-        var unused = result.whenCompleteAsync(
+        var _ = result.whenCompleteAsync(
                 (reply, failure) -> onComplete.accept(pendingCommand.complete(reply, failure)),
                 system.executionContext());
         return result;

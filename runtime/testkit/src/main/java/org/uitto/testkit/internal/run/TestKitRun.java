@@ -271,7 +271,7 @@ final class TestKitRun<Command, Event, State> {
             CommandGenerator<Command> generator = settings.generator().orElseThrow();
             SeededRandom random = SeededRandom.named(plan.seed(), "command " + next.number());
             boolean waits = next.mode() == PlannedCommand.Mode.ASK_AND_WAIT;
-            var unused = clients.send(
+            var _ = clients.send(
                     name,
                     next.mode() == PlannedCommand.Mode.TELL,
                     replyTo -> generator.draw(random, replyTo),

@@ -121,7 +121,7 @@ final class AddedType {
         UnaryOperator<Total> check = nextIncrement();
         Pending<Total> reply = tx.write(ClusterSharding.get(system).entityRefFor(key, ENTITY_ID), Increment::new);
         return () -> {
-            var unused = check.apply(reply.get());
+            var _ = check.apply(reply.get());
         };
     }
 

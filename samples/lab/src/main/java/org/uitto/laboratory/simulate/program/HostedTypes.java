@@ -133,7 +133,7 @@ final class HostedTypes {
                 .forEach(type -> cluster.retry(
                         "The entity type " + type.key.name() + " is unavailable", () -> type.increment(sender())));
         if (cluster.setup().isShared()) {
-            var unused = records.get(RecordType.IDS.getFirst());
+            var _ = records.get(RecordType.IDS.getFirst());
             cluster.retry("The sequence is unavailable", sequence::next);
         }
     }

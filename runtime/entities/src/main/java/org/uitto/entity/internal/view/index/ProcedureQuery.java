@@ -79,7 +79,7 @@ public final class ProcedureQuery<Value> {
         } else if (store == null) {
             return scan(new RowSource(index.key, table.rangeOrAll(), index.uncommitted.after(last), true, null, null));
         }
-        var unused = index.committedRows(); // The rehearsal sorts them.
+        var _ = index.committedRows(); // The rehearsal sorts them.
         source.beforeStoredQuery();
         ViewRows recent = index.uncommitted.after(last);
         return store.readOnReplica(

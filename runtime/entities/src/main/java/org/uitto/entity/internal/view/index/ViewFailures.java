@@ -58,7 +58,7 @@ final class ViewFailures {
             CompletableFuture<?> search = index.read(source -> search(failureCount, source));
             if (index.store != null) {
                 isSearching = true;
-                var unused = search.thenRun(() -> execute(() -> isSearching = false));
+                var _ = search.thenRun(() -> execute(() -> isSearching = false));
             }
         }
         if (view.failure != null && !isRetrying) {
@@ -89,7 +89,7 @@ final class ViewFailures {
     private void retry() {
         if (!builder.isStopped()) {
             byte[] after = lastRetried;
-            var unused = index.read(source -> view.failureRows(source, after, ENTITIES_PER_RETRY))
+            var _ = index.read(source -> view.failureRows(source, after, ENTITIES_PER_RETRY))
                     .thenAccept(rows -> execute(() -> retry(rows)));
         }
     }

@@ -19,6 +19,7 @@ import org.uitto.internal.testing.Programs;
 
 /** Runs the scripts of {@code .ci} in a small folder, with a stand-in for Maven and without installing anything. */
 @Tag("thorough")
+@Tag("acceptance")
 class CiScriptsTest {
     /** Has two classes. It logs each one that it runs, and passes it unless a variable names its step and its name. */
     private static final String MAVEN = """

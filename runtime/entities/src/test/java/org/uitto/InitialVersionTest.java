@@ -30,6 +30,7 @@ import org.uitto.log.MembershipChange;
 import org.uitto.node.internal.ArteryRemoting;
 
 /** Tests the protocol version that new groups of real nodes start with. */
+@Tag("thorough")
 class InitialVersionTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String PINNED = "uitto.raft.initial-protocol-version = 3\n";
@@ -90,7 +91,6 @@ class InitialVersionTest {
         assertEquals(PRESENT, start("second", "a"));
     }
 
-    @Tag("thorough")
     @Test
     void aNewGroupFollowsItsClusterBeforeAndAfterAnUpgrade() {
         restart("a", PINNED + disk("a"));
@@ -107,7 +107,6 @@ class InitialVersionTest {
         assertEquals(PRESENT, start("after", "a"));
     }
 
-    @Tag("thorough")
     @Test
     void aNodeWithALostDiskLearnsTheVersionFromANodeThatRunsNoGroup() {
         cluster = clusterOf("a", "b");
@@ -122,7 +121,6 @@ class InitialVersionTest {
     }
 
     /** Like the data of an earlier release, restored data has logs but no record of the cluster's version. */
-    @Tag("thorough")
     @Test
     void logsWithoutARecordAreNotTakenForANewCluster() throws Exception {
         restart("a", PINNED + disk("a"));
@@ -144,7 +142,6 @@ class InitialVersionTest {
         assertEquals(3, start("late", "a"));
     }
 
-    @Tag("thorough")
     @Test
     void theFirstCommandsOfANewClusterMayBeLarge() {
         cluster = clusterOf("a", "b", "c");

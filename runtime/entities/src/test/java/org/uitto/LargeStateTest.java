@@ -34,6 +34,8 @@ import org.uitto.replicated.SnapshotOutcome;
  * restore.
  */
 @Timeout(value = 900, threadMode = SEPARATE_THREAD) // A restore also waits uninterruptibly.
+@Tag("thorough")
+@Tag("acceptance")
 class LargeStateTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final String NAME = "noise";
@@ -89,7 +91,6 @@ class LargeStateTest {
         assertEquals(MembershipOutcome.Result.DONE, outcome.result(), outcome::toString);
     }
 
-    @Tag("thorough")
     @Test
     void streamsAStateOfSeveralMegabytes() throws IOException {
         assertSurvivesRestartTransferAndRestore(200);

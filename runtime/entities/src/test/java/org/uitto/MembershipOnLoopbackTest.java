@@ -34,6 +34,7 @@ import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.PeerStatus;
 
 /** Tests membership changes requested by a client while the actor keeps running. */
+@Tag("acceptance")
 class MembershipOnLoopbackTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Config IN_MEMORY = ConfigFactory.parseString("""

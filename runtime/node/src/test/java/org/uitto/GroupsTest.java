@@ -19,6 +19,7 @@ import org.uitto.log.GroupId;
 import org.uitto.role.GroupStatus.Role;
 
 /** Tests many groups on the same nodes, each with its own lifecycle. */
+@Tag("thorough")
 class GroupsTest extends LoopbackGroups {
     private static final Config IN_MEMORY = ConfigFactory.parseString("""
         uitto.log.journal = "pekko.persistence.journal.inmem"
@@ -51,7 +52,6 @@ class GroupsTest extends LoopbackGroups {
         return joined(raft("c").operations().groups(cluster.contact(node), TIMEOUT));
     }
 
-    @Tag("thorough")
     @Test
     void aGroupStartedWhileStoppingEventuallyRuns() throws Exception {
         startCounter("one");
@@ -69,7 +69,6 @@ class GroupsTest extends LoopbackGroups {
         assertEquals(2, increment("a", "one"));
     }
 
-    @Tag("thorough")
     @Test
     void stoppingAnUnknownGroupCompletesImmediately() throws Exception {
         joined(raft("a").stop("nothing"));
@@ -77,7 +76,6 @@ class GroupsTest extends LoopbackGroups {
         assertEquals(List.of(), raft("a").groups());
     }
 
-    @Tag("thorough")
     @Test
     @DisplayName("G7 leadership moves to the preferred nodes")
     void leadersMoveToTheirPreferredNodes() throws Exception {
@@ -97,7 +95,6 @@ class GroupsTest extends LoopbackGroups {
         }
     }
 
-    @Tag("thorough")
     @Test
     @DisplayName("I8 a group that was stopped on all nodes keeps its state when it is restarted")
     void aGroupStoppedOnAllNodesKeepsItsState() throws Exception {
@@ -114,7 +111,6 @@ class GroupsTest extends LoopbackGroups {
         }
     }
 
-    @Tag("thorough")
     @Test
     void manyGroupsAreStartedAndStoppedAtOnce() throws Exception {
         int count = 20;
@@ -137,7 +133,6 @@ class GroupsTest extends LoopbackGroups {
         }
     }
 
-    @Tag("thorough")
     @Test
     @DisplayName("L6 a group stops on all nodes at once, also during an election, a leadership transfer and a snapshot")
     void aGroupStopsOnAllNodesAtOnce() throws Exception {
@@ -167,7 +162,6 @@ class GroupsTest extends LoopbackGroups {
         assertEquals(counted + 1, increment("a", "one"));
     }
 
-    @Tag("thorough")
     @Test
     @DisplayName("I7 groups that restart together all elect leaders, and have no threads of their own")
     void manyGroupsRestartTogether() throws Exception {

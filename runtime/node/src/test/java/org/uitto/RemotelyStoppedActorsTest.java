@@ -32,6 +32,7 @@ import scala.concurrent.Promise$;
  * actor is restarted, or the node terminates.
  */
 @Timeout(120)
+@Tag("thorough")
 class RemotelyStoppedActorsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
@@ -73,7 +74,6 @@ class RemotelyStoppedActorsTest {
         sendPoisonPill(node, path);
     }
 
-    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -104,7 +104,6 @@ class RemotelyStoppedActorsTest {
      * Remoting may start a stream just after its materializer was stopped, and then wait for that stream during
      * shutdown.
      */
-    @Tag("thorough")
     @Test
     void terminatesTheNodeEvenIfARemotingStreamHangs() throws Exception {
         ExtendedActorSystem all = (ExtendedActorSystem) Adapter.toClassic(node);
@@ -129,7 +128,6 @@ class RemotelyStoppedActorsTest {
                 .get();
     }
 
-    @Tag("thorough")
     @ParameterizedTest
     @ValueSource(strings = {"", "/raft", "/raft/log-1", "/raft/snapshots"})
     void restartsAStoppedReplica(String part) throws Exception {
@@ -157,7 +155,6 @@ class RemotelyStoppedActorsTest {
         assertEquals(0, value(client, Raft.get(client).ref(Counter.Command.class, "counter")));
     }
 
-    @Tag("thorough")
     @Test
     void doesNotRestartADeliberatelyStoppedReplica() throws Exception {
         Raft.get(node).stop("counter").toCompletableFuture().get();

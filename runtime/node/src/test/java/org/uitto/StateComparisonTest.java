@@ -40,6 +40,8 @@ import org.uitto.replicated.ReplicationException;
 import org.uitto.role.GroupStatus.Role;
 
 /** Tests a replica whose state diverges from the others', with Artery and real disks. */
+@Tag("thorough")
+@Tag("acceptance")
 class StateComparisonTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<String> NODES = List.of("a", "b", "c");
@@ -176,7 +178,6 @@ class StateComparisonTest {
     }
 
     @Test
-    @Tag("thorough")
     void aDivergedFollowerIsDurablyRepairedFromTheMajority() throws Exception {
         String leader = leader();
         String faulty =
@@ -197,7 +198,6 @@ class StateComparisonTest {
         assertEquals(7, readAt(faulty));
     }
 
-    @Tag("thorough")
     @Test
     void aDivergedLeaderStepsDownAndIsRepaired() throws Exception {
         String faulty = leader();
@@ -229,7 +229,6 @@ class StateComparisonTest {
     }
 
     /** Code outside the classes of the behavior and the state may change with a release. */
-    @Tag("thorough")
     @Test
     void statesMustBeEqualOnlyWithinARelease() {
         NODES.forEach(cluster::stop);
@@ -253,7 +252,6 @@ class StateComparisonTest {
     }
 
     /** The first step of the runbook's procedure for states that all differ. */
-    @Tag("thorough")
     @Test
     void aRestartWithACorrectedHandlerMakesAllStatesEqual() throws Exception {
         divergeAll();

@@ -30,6 +30,7 @@ import org.uitto.internal.testing.Seeds;
  * Runs generated scripts on Pekko and on Uitto, and compares events, states, and the messages of each recipient.
  * {@code -Duitto.seeds} sets the number of scripts, and {@code -Duitto.first-seed} the first seed.
  */
+@Tag("thorough")
 class PekkoComparisonTest {
     private static final List<Script> SCRIPTS = LongStream.iterate(
                     Long.getLong("uitto.first-seed", 1), seed -> seed + 1)
@@ -73,7 +74,6 @@ class PekkoComparisonTest {
         }
     }
 
-    @Tag("thorough")
     @ParameterizedTest
     @EnumSource
     void aSagaThatUsesItsActorHasTheSameOutcome(SagaProtocol.Variant variant) {

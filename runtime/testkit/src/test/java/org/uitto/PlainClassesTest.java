@@ -22,6 +22,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.pattern.StatusReply;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
@@ -36,6 +37,7 @@ import org.uitto.testkit.Models;
 import org.uitto.testkit.ReplicatedTestKit;
 
 /** A behavior written as in Pekko's manual: plain classes with public fields, and no state before the first event. */
+@Tag("thorough")
 class PlainClassesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<String> NODES = List.of("a", "b", "c");

@@ -32,6 +32,7 @@ import org.uitto.tools.terminal.Terminal;
 /** Backups to and from pipes, and the exit code that a script sees. */
 @Isolated("replaces the standard streams")
 @Timeout(300)
+@Tag("thorough")
 class BackupPipeTest {
     @TempDir
     private static Path folder = Path.of("");
@@ -106,7 +107,6 @@ class BackupPipeTest {
         assertTrue(again.err().contains("stop the node, and move its whole data directory away"), again::toString);
     }
 
-    @Tag("thorough")
     @Test
     void aClosedPipeFailsTheBackup() throws IOException {
         OutputStream closed = OutputStream.nullOutputStream();
@@ -118,7 +118,6 @@ class BackupPipeTest {
         assertTrue(run.err().startsWith("No backup was made."), run::toString);
     }
 
-    @Tag("thorough")
     @Test
     void aNamedPipeWorksInBothDirections() throws IOException, InterruptedException {
         Programs.assumeInstalled("mkfifo");
@@ -133,7 +132,6 @@ class BackupPipeTest {
         assertTrue(preview.join().out().contains("counter: up to entry"), preview.join()::toString);
     }
 
-    @Tag("thorough")
     @Test
     void incrementalBackupsNeedFiles() throws IOException {
         String first = folder.resolve("first").toString();
@@ -146,7 +144,6 @@ class BackupPipeTest {
     }
 
     @Test
-    @Tag("thorough")
     void anUnreachableNodeMayHaveAGroupThatIsMissing() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             Path client = Files.writeString(

@@ -39,6 +39,7 @@ import org.uitto.tools.server.LoopbackPorts;
 
 /** Uses the console's SQL page in a browser. {@code -Duitto.console-pictures=FOLDER} saves a screenshot. */
 @Tag("thorough")
+@Tag("acceptance")
 class ConsoleSqlTest {
     record Customer(String name) implements KryoSerializable {}
 

@@ -37,6 +37,7 @@ import org.uitto.tools.server.LoopbackPorts;
  * saves a screenshot of every page.
  */
 @Tag("thorough")
+@Tag("acceptance")
 class ConsoleTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String MARKUP = "<img src=x onerror=alert(1)>";

@@ -41,6 +41,7 @@ import org.uitto.tools.server.LoopbackPorts;
 /** The commands and metrics of a node that backs itself up. */
 @Tag("thorough")
 @Timeout(300)
+@Tag("acceptance")
 class ContinuousBackupCommandsTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String LOCATION = SeaweedFs.BUCKET + "/shop";

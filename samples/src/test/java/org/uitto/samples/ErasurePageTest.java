@@ -34,6 +34,7 @@ import org.uitto.tools.server.LoopbackPorts;
 /** Runs the code and the commands of docs/guide/erasure.md, on an entity whose cached reply also holds its data. */
 @Tag("thorough")
 @Timeout(300)
+@Tag("acceptance")
 class ErasurePageTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

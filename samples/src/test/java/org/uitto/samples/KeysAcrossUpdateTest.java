@@ -28,6 +28,7 @@ import org.uitto.tools.commandline.ActorSystems;
 /** A request with an idempotency key takes effect once, whichever release of Uitto sends it, repeats it, or leads. */
 @Tag("thorough")
 @Timeout(600)
+@Tag("acceptance")
 class KeysAcrossUpdateTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String LOG = "shared-main";

@@ -36,6 +36,7 @@ import org.uitto.tools.server.LoopbackPorts;
 
 /** Runs the saga and the commands of docs/guide/messages.md. */
 @Timeout(300)
+@Tag("acceptance")
 class MessagesPageTest {
     private static final String PAGE = "docs/guide/messages.md";
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -16,6 +16,7 @@ import org.uitto.samples.accounts.Account;
 /** Runs {@code move} as docs/operate/move.md shows it, and with arguments that it must refuse. */
 @Tag("thorough")
 @Timeout(300)
+@Tag("acceptance")
 class MoveCommandTest {
     @TempDir
     private Path folder = Path.of("");

@@ -15,6 +15,7 @@ import org.uitto.laboratory.cluster.LocalCluster;
 
 /** Runs real processes that listen on all addresses, in a network namespace that has only loopback. */
 @Tag("thorough")
+@Tag("acceptance")
 class OpenPortsTest {
     private static final String PRELUDE = """
             ip link set lo up

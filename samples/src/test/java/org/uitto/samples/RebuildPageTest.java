@@ -28,6 +28,7 @@ import org.uitto.tools.server.LoopbackPorts;
 /** Runs the code and the commands of docs/guide/rebuild.md. The commands run without the registrations of the entity's classes. */
 @Tag("thorough")
 @Timeout(300)
+@Tag("acceptance")
 class RebuildPageTest {
     private static final String PAGE = "docs/guide/rebuild.md";
 

@@ -39,6 +39,7 @@ import org.uitto.tools.commandline.ActorSystems;
 /** Two of three processes are destroyed under load, while the third lags behind. */
 @Tag("thorough")
 @Timeout(600)
+@Tag("acceptance")
 class RecoverProcessesTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Pattern WRITTEN = Pattern.compile("written at (\\S+Z)");

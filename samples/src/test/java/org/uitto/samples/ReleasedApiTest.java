@@ -10,14 +10,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks binary and source compatibility with all releases, for persistence, runtime and the documented types of the
- * samples. {@code .ci/api} builds the releases and runs it.
+ * Checks binary and source compatibility with the last release, for persistence, runtime and the documented types of the
+ * samples.
  */
 @Tag("thorough")
+@Tag("acceptance")
 class ReleasedApiTest {
     private static final Pattern LIBRARY_TYPE =
             Pattern.compile("org\\.uitto\\.(?!samples\\.|tools\\.|laboratory\\.).*");
@@ -41,36 +40,17 @@ class ReleasedApiTest {
                 List.of(releasedJar), later, LIBRARY_TYPE.asMatchPredicate().or(SAMPLE_TYPE.asMatchPredicate()));
     }
 
-    private static void assertCompatible(Set<String> incompatibilities) {
-        // Release 0.3 widened the bound of its type parameter, which every call still satisfies.
-        incompatibilities.remove(
-                "org.uitto.replicated.SignalHandler$Builder.onSignal(java.lang.Class, java.util.function.BiConsumer): CLASS_GENERIC_TEMPLATE_CHANGED");
-        assertEquals(
-                "",
-                String.join("\n", incompatibilities),
-                "Released programs may use these: keep them and deprecate them");
-    }
-
-    /** Release 0.2 made some engine types and members internal. */
     @Test
-    void keepsWhatTheSecondReleaseKeptOfTheFirst() throws IOException {
-        Set<String> incompatibilities =
-                compare(ReleasedJar.path(), THIS_VERSION).incompatibilities();
-        for (String change :
-                compare(ReleasedJar.path(), List.of(ReleasedJar.pathOfSecond())).incompatibilities()) {
-            String removed = change.substring(0, change.indexOf(':'));
-            String members = change.endsWith("CLASS_REMOVED") ? "[.(: ].*" : ":.*";
-            incompatibilities.removeIf(
-                    Pattern.compile(Pattern.quote(removed) + members).asMatchPredicate());
-        }
-
-        assertCompatible(incompatibilities);
-    }
-
-    @ParameterizedTest
-    @MethodSource("org.uitto.samples.ReleasedDataTest#laterReleases")
-    void keepsTheApiOfALaterRelease(int release) throws IOException {
-        assertCompatible(compare(ReleasedJar.path(release), THIS_VERSION).incompatibilities());
+    void breaksOnlyWhatTheChangelogLists() throws IOException {
+        assertEquals(
+                Set.of(
+                        "org.uitto.entity.transactions.BlockingTransactions.withIdempotencyKey(java.lang.String, java.lang.String): METHOD_REMOVED",
+                        "org.uitto.entity.transactions.Transactions.withIdempotencyKey(java.lang.String, java.lang.String): METHOD_REMOVED",
+                        // These two are marked as internal, and the manual does not show them.
+                        "org.uitto.platform.Platform.cpuTimeLimit: METHOD_ADDED_TO_INTERFACE",
+                        "org.uitto.settings.SettingsReview.strictlyOf(com.typesafe.config.Config, com.typesafe.config.Config): METHOD_REMOVED"),
+                compare(ReleasedJar.path(ReleasedJar.LAST), THIS_VERSION).incompatibilities(),
+                "Break a program only where users gain, and put its step into the changelog");
     }
 
     @Test

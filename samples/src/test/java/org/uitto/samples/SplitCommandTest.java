@@ -18,6 +18,7 @@ import org.uitto.samples.accounts.Account;
 /** Runs {@code split} as docs/operate/many-groups.md shows it, and with arguments that it must refuse. */
 @Tag("thorough")
 @Timeout(300)
+@Tag("acceptance")
 class SplitCommandTest {
     @TempDir
     private Path folder = Path.of("");

@@ -35,6 +35,7 @@ import org.uitto.tools.server.LoopbackPorts;
 
 /** Runs the commands of docs/guide/unique-keys.md on a node with RocksDB. */
 @Tag("thorough")
+@Tag("acceptance")
 class UniqueKeysCommandTest {
     private static final Unique<Address> STREET = Unique.of(
             Customer.KEY,

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.backup.internal.BackupSettings;
 
 /** Reads copies of the restore points that one node has made, some of them damaged. */
+@Tag("thorough")
 class BackupLocationTest {
     @TempDir
     private static Path shared = Path.of("");

@@ -29,6 +29,7 @@ import org.uitto.replicated.SnapshotOutcome;
 
 /** Resumes readers of a type that retains no events, after snapshots have replaced all entries of the log. */
 @Tag("thorough")
+@Tag("acceptance")
 class CurrentOffsetTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String OWN_GROUP = "uitto.entities.shared-log = none";

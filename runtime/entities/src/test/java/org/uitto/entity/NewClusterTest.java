@@ -40,6 +40,7 @@ import org.uitto.entity.records.Records;
 import org.uitto.kryo.KryoSerializable;
 
 /** Nodes without data, which have only {@code uitto.conf} and their addresses. */
+@Tag("acceptance")
 class NewClusterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 

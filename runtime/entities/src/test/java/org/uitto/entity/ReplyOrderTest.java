@@ -28,6 +28,7 @@ import org.uitto.replicated.ReplicatedBehavior;
 
 /** Tests over Artery, with its default lanes, that replies keep their order with an entity's other messages. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("thorough")
 class ReplyOrderTest {
     private static final EntityTypeKey<Send> KEY = EntityTypeKey.create(Send.class, "Sender");
 
@@ -143,7 +144,6 @@ class ReplyOrderTest {
                 .commitIndex();
     }
 
-    @Tag("thorough")
     @Test
     void aRecipientOnAnUnreachableSystemDoesNotBlockTheEntity() {
         ActorSystem<Void> stopped = cluster.nodes.startClient("stopped");

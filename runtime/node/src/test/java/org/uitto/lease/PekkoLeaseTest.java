@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import scala.jdk.javaapi.FutureConverters;
 
 /** Tests Pekko's lease contract through {@code LeaseProvider}, on members whose settings start the registry. */
+@Tag("acceptance")
 class PekkoLeaseTest {
     private static final Config SETTINGS = ConfigFactory.parseString("""
             uitto.log.journal = "pekko.persistence.journal.inmem"

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.uitto.backup.internal.BackupStatusMessage.Report;
 
 /** A location loses the restore points of its cluster, in virtual time and with the default interval. */
+@Tag("thorough")
 class RememberedLocationTest {
     private static final Duration WHILE = Duration.ofMinutes(4);
 

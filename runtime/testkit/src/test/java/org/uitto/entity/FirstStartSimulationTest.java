@@ -18,6 +18,8 @@ import org.uitto.testkit.internal.cluster.SimulatedCluster;
 
 /** The first start of a cluster, from empty disks to the first write. */
 @Tag(Seeds.TAG)
+@Tag("thorough")
+@Tag("acceptance")
 class FirstStartSimulationTest {
     private static final Duration START_TIME = Duration.ofSeconds(15);
 
@@ -34,7 +36,6 @@ class FirstStartSimulationTest {
         killAtEachWrite(1, "main", false);
     }
 
-    @Tag("thorough")
     @ParameterizedTest
     @CsvSource({"1, none, false", "3, main, false", "3, main, true", "3, none, true"})
     void aClusterSurvivesAKillAtEachWrite(int nodeCount, String log, boolean killsAll) {

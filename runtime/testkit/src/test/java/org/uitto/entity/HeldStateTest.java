@@ -27,6 +27,8 @@ import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 
 /** A scan reads one moment of a follower, while the group continues. */
+@Tag("thorough")
+@Tag("acceptance")
 class HeldStateTest {
     /** Each has a page of its own, so that most are read after the first pull. */
     private static final List<String> IDS =
@@ -103,7 +105,6 @@ class HeldStateTest {
     }
 
     @Test
-    @Tag("thorough")
     void releasesTheStatesOfAReaderThatHasDied() {
         cluster = NotebookCluster.stopped(1, 1);
         cluster.settings().initialVersion(ProtocolVersion.PRESENT);
@@ -128,7 +129,6 @@ class HeldStateTest {
     }
 
     @Test
-    @Tag("thorough")
     void endsAfterAnHourAlthoughItsReaderContinues() {
         cluster = NotebookCluster.started(1, false, ProtocolVersion.PRESENT);
         List<String> ids = IntStream.range(0, 200).mapToObj(i -> "n" + i).toList();

@@ -23,6 +23,7 @@ import org.uitto.laboratory.simulate.raft.RaftRun;
  * Runs the simulation over many seeds, and checks that it detects injected bugs. For a longer search, use
  * {@code -Duitto.simulation.seeds=100000} and {@code -Duitto.simulation.first-seed=1}.
  */
+@Tag("acceptance")
 class RaftSimulationTest {
     private static final long SEEDS = 2000;
 

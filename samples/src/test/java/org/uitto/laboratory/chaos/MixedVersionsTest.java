@@ -89,6 +89,7 @@ class MixedVersionsTest {
     }
 
     @Tag("thorough")
+    @Tag("acceptance")
     @Test
     void theLastReleaseIsUpdatedNodeByNodeUnderLoad() throws Exception {
         updateWithCanary(ReleasedJar.path(ReleasedJar.LAST));

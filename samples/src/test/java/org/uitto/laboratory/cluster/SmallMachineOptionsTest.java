@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,7 +45,7 @@ class SmallMachineOptionsTest {
                 .toList();
 
         assertEquals(
-                SmallMachineOptions.javaOptions().stream()
+                Stream.concat(SmallMachineOptions.javaOptions().stream(), Stream.of("-XX:+UseCompactObjectHeaders"))
                         .filter(option -> !option.contains("IgnoreUnrecognized"))
                         .toList(),
                 found);

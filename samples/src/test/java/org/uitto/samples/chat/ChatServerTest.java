@@ -46,6 +46,7 @@ import org.uitto.tools.web.WebSettings;
 
 /** The chat server with well-behaved and hostile browsers, on a single-node cluster. */
 @Timeout(180)
+@Tag("acceptance")
 class ChatServerTest {
     private static final String SESSION = "session-of-this-test";
 

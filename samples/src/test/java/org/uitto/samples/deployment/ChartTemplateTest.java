@@ -32,6 +32,7 @@ import picocli.CommandLine;
 
 /** Renders {@code config/helm} with {@code helm template}, as Argo CD does. */
 @Tag("thorough")
+@Tag("acceptance")
 class ChartTemplateTest {
     private static final String NODE = "/StatefulSet shop/spec/template";
     private static final String JOB = "/Job shop-retire/spec/template";

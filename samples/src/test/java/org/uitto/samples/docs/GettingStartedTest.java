@@ -25,6 +25,7 @@ import org.uitto.samples.Certificates;
 
 /** {@code docs/guide/getting-started.md} works as written: its files are compiled, and its nodes run. */
 @Timeout(300)
+@Tag("acceptance")
 class GettingStartedTest {
     /** A node that transfers 30 cents from Anna to Bert for each line of its input. */
     private static final String TRANSFERS = """

@@ -45,6 +45,7 @@ import org.uitto.tools.server.LoopbackPorts;
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // Set before the first test.
+@Tag("thorough")
 class ClientTlsTest {
     private static final ByteSequence KEY = ByteSequence.from("colour", UTF_8);
     private static final Pattern EXPIRY = Pattern.compile(
@@ -133,7 +134,6 @@ class ClientTlsTest {
         assertTrue(response.body().contains("\"clientURLs\":[\"" + etcd.endpoint() + "\"]"), response::body);
     }
 
-    @Tag("thorough")
     @Test
     void presentsARenewedCertificateWithAPkcs1KeyWithoutARestart() throws Exception {
         assertEquals(expiryOfServerCertificate(), expiryMetric());

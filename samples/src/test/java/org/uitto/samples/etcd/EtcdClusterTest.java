@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A failover is invisible to jetcd, apart from the delay. */
 @Timeout(300)
+@Tag("acceptance")
 class EtcdClusterTest {
     private static final int PUTS = 20;
 

@@ -40,6 +40,7 @@ import redis.clients.jedis.exceptions.JedisException;
 @Tag("thorough")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // Set before the first test.
+@Tag("acceptance")
 class RedisClusterTest {
     private static final int WRITES = 60;
 

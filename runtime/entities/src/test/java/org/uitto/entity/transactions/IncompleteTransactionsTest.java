@@ -39,6 +39,7 @@ import org.uitto.replicated.ReplicationException;
 
 /** Functions that could commit only a part of their work. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("thorough")
 class IncompleteTransactionsTest {
     record Tagged(List<String> tags) implements KryoSerializable {
         static final EntityTypeKey<RecordCommand<Tagged>> KEY = RecordBehavior.typeKey("Tagged");
@@ -188,7 +189,6 @@ class IncompleteTransactionsTest {
     }
 
     @Test
-    @Tag("thorough")
     void aStoredCycleEndsAtTheTimeout() {
         nest("self", "self");
 

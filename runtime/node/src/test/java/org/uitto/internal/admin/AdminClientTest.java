@@ -14,12 +14,14 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
 import org.uitto.node.internal.ArteryRemoting;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 
+@Tag("thorough")
 class AdminClientTest {
     /** Simulates a set that loses an element while it is being copied. */
     private static final class ShrinkingSet extends TreeSet<GroupId> {

@@ -49,6 +49,7 @@ import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.ReplicationException;
 
 /** Procedures that stream, and long lists of records, with both stores. */
+@Tag("thorough")
 class LargeReadTest {
     record Customer(String name) implements KryoSerializable {}
 
@@ -133,7 +134,6 @@ class LargeReadTest {
     }
 
     @Test
-    @Tag("thorough")
     void aReportOverSeveralTypesRunsOnce() {
         try (NotebookCluster cluster = start(NotebookCluster.LINE, 3)) {
             AtomicInteger runCount = new AtomicInteger();
@@ -161,7 +161,6 @@ class LargeReadTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"heap", "disk"})
-    @Tag("thorough")
     void seesOneMomentWhileItsLogContinues(String store) {
         int count = Procedure.MAX_READS + 500;
         long sum = LongStream.range(0, count).sum();
@@ -212,7 +211,6 @@ class LargeReadTest {
     }
 
     @Test
-    @Tag("thorough")
     void moreProceduresThanHeldStatesWaitForTheirTurn() {
         try (NotebookCluster cluster = start(NotebookCluster.LINE, 6)) {
             Transactions transactions = transactions(cluster);
@@ -225,7 +223,6 @@ class LargeReadTest {
     }
 
     @Test
-    @Tag("thorough")
     void endsWhenTheHeapIsFull() {
         byte[] ballast = new byte[(int) (Runtime.getRuntime().maxMemory() / 20)]; // Beyond the garbage that is assumed.
         try (NotebookCluster cluster = start(NotebookCluster.LINE, 6)) {
@@ -244,7 +241,6 @@ class LargeReadTest {
     }
 
     @Test
-    @Tag("thorough")
     void failsClearly() {
         try (NotebookCluster cluster = start(NotebookCluster.LINE, 6)) {
             Transactions transactions = transactions(cluster);
@@ -302,7 +298,6 @@ class LargeReadTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"store = heap, groups = 3", "store = disk, shared-log = main"})
-    @Tag("thorough")
     void readsALongListAtOnce(String settings) {
         try (NotebookCluster cluster = start("uitto.entities { " + settings + " }", 1_200)) {
             ClusterSharding sharding = ClusterSharding.get(cluster.system("a"));
@@ -343,7 +338,6 @@ class LargeReadTest {
     }
 
     @Test
-    @Tag("thorough")
     void listsButDoesNotStreamBeforeTheUpgrade() {
         try (NotebookCluster cluster = start(NotebookCluster.LINE + "uitto.raft.initial-protocol-version = 7", 150)) {
             assertEquals(150, join(invoices(cluster).all()).size());

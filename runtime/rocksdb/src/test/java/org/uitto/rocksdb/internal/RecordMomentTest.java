@@ -50,6 +50,7 @@ import org.uitto.replicated.ReplicationException;
 
 /** {@code all}, {@code list} and {@code getAll} see one moment, and hold a state only while they need it. With both stores. */
 @Tag("thorough")
+@Tag("acceptance")
 class RecordMomentTest {
     /** Runs when the next {@link Note} is created or deserialized. */
     private static final AtomicReference<Runnable> ON_NEXT_NOTE = new AtomicReference<>(() -> {});

@@ -49,6 +49,7 @@ import org.uitto.store.internal.LocalStoreFiles;
 
 /** Runs nodes with real stores. */
 @Timeout(300)
+@Tag("acceptance")
 class RocksNodesTest {
     private static final EntityTypeKey<Swap> KEY = EntityTypeKey.create(Swap.class, "Blob");
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

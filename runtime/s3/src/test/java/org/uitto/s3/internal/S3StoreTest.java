@@ -48,6 +48,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 
 /** Runs against a real server, through a proxy that injects faults. */
 @Tag("thorough")
+@Tag("acceptance")
 class S3StoreTest {
     @TempDir
     private static Path folder = Path.of("");

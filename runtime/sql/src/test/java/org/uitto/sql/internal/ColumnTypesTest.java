@@ -70,6 +70,7 @@ import scala.math.BigInt;
 
 /** SQL returns what {@link Records} returns, for each type of field. */
 @Tag("thorough")
+@Tag("acceptance")
 class ColumnTypesTest {
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(com.fasterxml.jackson.databind.DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);

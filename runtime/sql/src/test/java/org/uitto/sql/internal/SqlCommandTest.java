@@ -31,6 +31,7 @@ import org.uitto.kryo.KryoSerializable;
 import org.uitto.sql.internal.Nodes.Run;
 
 /** Follows docs/guide/sql.md, on one node. */
+@Tag("acceptance")
 class SqlCommandTest {
     record Customer(String name) implements KryoSerializable {}
 

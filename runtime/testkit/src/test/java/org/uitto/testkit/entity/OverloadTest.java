@@ -48,6 +48,7 @@ import org.uitto.testkit.internal.cluster.EntityTypesCluster;
 
 /** Offers a log more than it can serve. Each request keeps its replica busy for 10 ms of virtual time. */
 @Tag("thorough")
+@Tag("acceptance")
 class OverloadTest {
     private static final Duration COST = Duration.ofMillis(10);
     private static final int CAPACITY_PER_SECOND = 100;

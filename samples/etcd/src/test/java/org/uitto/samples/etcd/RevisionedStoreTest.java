@@ -31,6 +31,7 @@ import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.TestKitReport;
 
 /** The store on simulated clusters, against a model that keeps a copy of everything for each revision. */
+@Tag("thorough")
 class RevisionedStoreTest {
     private static final Limits AMPLE = new Limits(1_000_000, 1L << 30, 1L << 30, 1);
 
@@ -108,7 +109,6 @@ class RevisionedStoreTest {
         assertNull(store.handle(state, new RevisionedStore.Tick()).state().lease(7));
     }
 
-    @Tag("thorough")
     @Test
     void expiresALeaseAndItsKeysUnlessKeptAlive() {
         Store[] seen = {Store.EMPTY};

@@ -34,6 +34,7 @@ import org.uitto.tools.server.LoopbackPorts;
 
 /** Sends the same requests to etcd and to this service, and compares the responses. */
 @Timeout(300)
+@Tag("thorough")
 class SameAsEtcdTest {
     private static final Pattern REVISION = Pattern.compile("\"revision\":\"([0-9]+)\"");
 
@@ -55,7 +56,6 @@ class SameAsEtcdTest {
         pool.shutdown();
     }
 
-    @Tag("thorough")
     @Test
     void etcdctlOutputMatchesEtcd(@TempDir Path folder) throws Exception {
         assertSameOutput(

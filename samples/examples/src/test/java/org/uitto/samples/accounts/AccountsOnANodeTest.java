@@ -35,6 +35,7 @@ import org.uitto.tools.server.LoopbackPorts;
 
 /** The accounts of docs/guide/entities.md, on a real node that is restarted. */
 @Timeout(180)
+@Tag("thorough")
 class AccountsOnANodeTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -100,7 +101,6 @@ class AccountsOnANodeTest {
     }
 
     /** The events are those of a teller that crashed before delivering one transfer, and before settling another. */
-    @Tag("thorough")
     @Test
     void finishesInterruptedNumberedTransfers() throws Exception {
         ActorSystem<Void> system = start(OneNode.settings(folder, LoopbackPorts.one()));

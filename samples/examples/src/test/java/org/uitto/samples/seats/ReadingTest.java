@@ -37,6 +37,7 @@ import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.pattern.StatusReply;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,7 @@ import org.uitto.tools.web.WebAddress;
 
 /** The asks and reads that the documentation shows, on a real node. */
 @Timeout(120)
+@Tag("thorough")
 class ReadingTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // Set before the first test.
+@Tag("thorough")
 class PipelinesTest {
     private EmbeddedRedis redis;
     private RawClient client;
@@ -89,7 +90,6 @@ class PipelinesTest {
                         List.of("SET", "lock", 1, "PX", 10), List.of("EVAL", wait, 0), List.of("EXISTS", "lock"))));
     }
 
-    @Tag("thorough")
     @Test
     void aSubscriberGetsEveryMessageAfterItsSubscription() {
         try (RawClient subscriber = new RawClient(redis.uri())) {
@@ -105,7 +105,6 @@ class PipelinesTest {
         }
     }
 
-    @Tag("thorough")
     @Test
     void restoresAKeyAboveTheDefaultLimitOfTheRuntime() {
         client.call("SETRANGE", "large", 11_000_000, "x");

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import redis.clients.jedis.exceptions.JedisConnectionException;
 
 /** Client authentication with mutual TLS. */
 @Timeout(120)
+@Tag("thorough")
 class RedisTlsTest {
     private static final char[] PASSWORD = "secret".toCharArray();
 

@@ -18,6 +18,7 @@ import org.uitto.spring.UittoTest;
 /** The sample, and with it the starter, on Spring Boot 4.2. */
 @Tag("thorough")
 @UittoTest
+@Tag("acceptance")
 class TicketsTest {
     @LocalServerPort
     private int port;

@@ -33,6 +33,7 @@ import org.uitto.testkit.TestKitReport;
 import org.uitto.testkit.internal.invariants.CommandInvariants;
 
 /** Runs commands whose effects depend on their order through the test kit, for a single actor and for entities. */
+@Tag("thorough")
 class CommandOrderSimulationTest {
     private static final int QUICK_SEEDS = Seeds.count(2, 20);
     private static final int COMMANDS_EACH = 30;
@@ -159,7 +160,6 @@ class CommandOrderSimulationTest {
         assertEquals(QUICK_SEEDS * COMMANDS_EACH, report.answeredCount());
     }
 
-    @Tag("thorough")
     @Test
     void repliesKeepTheirOrderWhenAClientBecomesReachableAgain() {
         TestKitReport report = afterLostReplies((run, _) -> {

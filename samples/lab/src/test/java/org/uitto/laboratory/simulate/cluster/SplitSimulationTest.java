@@ -14,6 +14,8 @@ import org.uitto.laboratory.simulate.ClusterPreset;
 import org.uitto.laboratory.simulate.SeedSearch;
 
 /** Splits keep the invariants under faults. A run throws at its first violation. */
+@Tag("thorough")
+@Tag("acceptance")
 class SplitSimulationTest {
 
     private static final int SHORT_SEEDS = 3;
@@ -32,7 +34,6 @@ class SplitSimulationTest {
         assertTrue(run(1, SHORT_SEEDS).contains("OUTCOME: DONE"));
     }
 
-    @Tag("thorough")
     @Test
     void rebuildsChangeNoState() {
         assertTrue(rebuiltCount(1, 4) > 0);
@@ -44,7 +45,6 @@ class SplitSimulationTest {
         assertTrue(rebuiltCount(5, 30) > 0);
     }
 
-    @Tag("thorough")
     @Test
     void aCommandInFlightMayLoseItsReplyToAnErasure() {
         assertTrue(run(207_714_942, 207_714_942).contains("MOVED: ERASURE"));
@@ -64,7 +64,6 @@ class SplitSimulationTest {
                 .sum();
     }
 
-    @Tag("thorough")
     @Test
     void aSeedRunsTheSameEachTime() {
         assertEquals(

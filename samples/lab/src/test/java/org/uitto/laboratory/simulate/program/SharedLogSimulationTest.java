@@ -17,6 +17,7 @@ import org.uitto.laboratory.simulate.cluster.OperatorAction;
 import org.uitto.laboratory.simulate.cluster.SimulatedOperator;
 
 /** Runs the generated programs with a shared log, of which the reference model does not know. */
+@Tag("thorough")
 class SharedLogSimulationTest {
     /** Returns the choices that the seeds have made. */
     private static Set<String> run(ClusterPreset preset, long... seeds) {
@@ -48,7 +49,6 @@ class SharedLogSimulationTest {
         assertTrue(shared.contains("OUTCOME: STREAM COMPLETE") || shared.contains("OUTCOME: EVENTS GONE"));
     }
 
-    @Tag("thorough")
     @Test
     void aSeedRunsTheSameEachTime() {
         assertEquals(
@@ -56,33 +56,28 @@ class SharedLogSimulationTest {
                 ClusterPreset.SHARED_PROGRAMS.run(1).traceHash());
     }
 
-    @Tag("thorough")
     @Test
     void anEntityWithAStashedMessageCanBeDeleted() {
         assertChoices(
                 run(ClusterPreset.SHARED_PROGRAMS, 18, 20), "PROGRAM: STASH", "PROGRAM: MESSAGES", "PROGRAM: DELETE");
     }
 
-    @Tag("thorough")
     @Test
     void emptyFirstMembersDoNotBootstrapALogThatHasMoved() {
         assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 2), "FIRST_MEMBERS_RETURN");
     }
 
     /** In seed 10, a replica has started a snapshot when the older one of a peer replaces its state. */
-    @Tag("thorough")
     @Test
     void aRollbackBesideBusyTypesLosesNothing() {
         assertChoices(run(ClusterPreset.SHARED_RELEASES, 6, 10), "RELEASE: ROLLED BACK BESIDE BUSY TYPES");
     }
 
-    @Tag("thorough")
     @Test
     void aCanaryThatIsStillReadingItsLogDoesNotCountItsRolloutAsComplete() {
         assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_300_048), "RELEASE: SKIPPED MIGRATION");
     }
 
-    @Tag("thorough")
     @Test
     void aRestoredLogAddsATypeThatOnlyANodeWithTheFormerDataHas() {
         var report = ClusterPreset.SHARED_PROGRAMS.run(
@@ -94,19 +89,16 @@ class SharedLogSimulationTest {
         assertChoices(report.faults().keySet(), "RELEASE: ADD_TYPE", "RESTORE_ON_MAJORITY");
     }
 
-    @Tag("thorough")
     @Test
     void aLeaderThatMustCopyAStateDoesNotHandOverToAVoterWithFewerTypes() {
         assertChoices(run(ClusterPreset.SHARED_RELEASES, 1_300_069), "RELEASE: ROLLED BACK", "RELEASE: TYPE WITHHELD");
     }
 
-    @Tag("thorough")
     @Test
     void aNodeWithANewConstraintLeavesTheLeadershipToOneWithMoreTypes() {
         assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_300_594), "RELEASE: REMOVE_TYPE", "PROGRAM: UNIQUE");
     }
 
-    @Tag("thorough")
     @Test
     void aTypeThatStartsAfterTheSnapshotOfARolloutIsConverted() {
         assertChoices(
@@ -117,7 +109,6 @@ class SharedLogSimulationTest {
                 "RELEASE: LATE INIT");
     }
 
-    @Tag("thorough")
     @Test
     void transactionsAreStrictlySerializable() {
         assertChoices(
@@ -142,7 +133,6 @@ class SharedLogSimulationTest {
                 "RECORD: CREATE");
     }
 
-    @Tag("thorough")
     @Test
     void aCallerRunsTheProceduresThatItsLeaderLacksOrHasWithOtherFields() {
         assertChoices(
@@ -151,7 +141,6 @@ class SharedLogSimulationTest {
                 "PROCEDURE: FALLBACK FOR REPLACE_PROCEDURE");
     }
 
-    @Tag("thorough")
     @Test
     void aRepeatGetsNoErasedResult() {
         Set<String> choices = new TreeSet<>();
@@ -165,37 +154,31 @@ class SharedLogSimulationTest {
         assertChoices(choices, "PROGRAM: KEYS", "TRANSACTION: IdempotencyKeyReused", "PROCEDURE: IdempotencyKeyReused");
     }
 
-    @Tag("thorough")
     @Test
     void aTokenNeedNotCoverAWriteWhoseRepeatInAnotherProcessGotTheFirstReply() {
         assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_302_555), "PROGRAM: VIEWS", "TRANSACTION: SUBMIT");
     }
 
-    @Tag("thorough")
     @Test
     void aKeyNeedNotOutliveTheCorrectionOfAllClocks() {
         assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_303_288), "PROGRAM: KEYS", "CLOCK_JUMP", "BACKUP");
     }
 
-    @Tag("thorough")
     @Test
     void theJsonRepliesOfSeveralStepsMayExceedTheSizeLimit() {
         assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_303_524), "PROGRAM: JACKSON", "PROGRAM: LARGE_STATE");
     }
 
-    @Tag("thorough")
     @Test
     void anOlderReleaseMayUpdateADurableStateThatItHasCreated() {
         assertChoices(run(ClusterPreset.SHARED_RELEASES, 1_300_531), "RELEASE: ROLLED BACK BESIDE BUSY TYPES");
     }
 
-    @Tag("thorough")
     @Test
     void aSenderMayBeRefusedForAConstraintThatAllNodesHaveRolledBack() {
         assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_304_264), "UNIQUE: SENDER AHEAD OF ALL NODES");
     }
 
-    @Tag("thorough")
     @Test
     void aRunWhoseFirstCommandFailsHasNoFaultyCanary() {
         assertChoices(run(ClusterPreset.SHARED_RELEASES, 1_300_536), "RELEASE: LATE INIT", "OPERATION: UPDATE");

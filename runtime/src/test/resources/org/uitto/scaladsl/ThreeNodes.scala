@@ -126,7 +126,7 @@ object ThreeNodes {
 
     // One replica continues from a snapshot, one from its log, and one from the objects that it had.
     groups.foreach(group => eventually(same(a.checksum(group), b.checksum(group))))
-    groups.foreach(group => same("TAKEN", b.snapshot(group)))
+    same("TAKEN", b.snapshot(groups.head)) // Both types are in one log.
     b.stop()
     val fromSnapshot = new Node(ports, "b")
     same(values.reverse, fromSnapshot.get("values"))

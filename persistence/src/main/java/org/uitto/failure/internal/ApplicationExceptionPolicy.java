@@ -57,7 +57,7 @@ public final class ApplicationExceptionPolicy {
         Queue<Throwable> pending = new ArrayDeque<>(List.of(thrown));
         for (int count = 0; count < MAX_THROWABLES && !pending.isEmpty(); count++) {
             Throwable next = pending.remove();
-            String unused = next.toString() + next.getMessage() + next.getStackTrace().length;
+            var _ = next.toString() + next.getMessage() + next.getStackTrace().length;
             pending.addAll(List.of(next.getSuppressed()));
             if (next.getCause() != null) {
                 pending.add(next.getCause());

@@ -70,18 +70,16 @@ class LocalCommandsTest {
 
         @Override
         protected CommandHandler<Command, String, String> commandHandler() {
-            return (_, command) -> {
-                if (command instanceof Zoned zoned) {
-                    return Effect().reply(zoned.replyTo(), new Seen(zoned.time().toString(), NOON));
-                } else if (command instanceof Mirror mirror) {
-                    return Effect().reply(mirror.replyTo(), REPLIES.get(mirror.number()));
-                } else if (command instanceof Drafted drafted) {
-                    return Effect()
+            return (_, command) -> switch (command) {
+                case Zoned zoned ->
+                    Effect().reply(zoned.replyTo(), new Seen(zoned.time().toString(), NOON));
+                case Mirror mirror -> Effect().reply(mirror.replyTo(), REPLIES.get(mirror.number()));
+                case Drafted drafted ->
+                    Effect()
                             .reply(
                                     drafted.replyTo(),
                                     new Seen("" + drafted.drafts().getFirst().hidden, NOON));
-                }
-                return Effect().reply(((Unserializable) command).replyTo(), new Seen("handled", NOON));
+                default -> Effect().reply(((Unserializable) command).replyTo(), new Seen("handled", NOON));
             };
         }
 

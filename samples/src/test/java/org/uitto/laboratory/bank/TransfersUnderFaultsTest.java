@@ -108,19 +108,26 @@ class TransfersUnderFaultsTest {
     }
 
     private void injectFault(Run run, int round) throws Exception {
-        if (round % 4 == 1) {
-            Run.join(EntitySplitting.of(run.client())
-                    .split(Account.KEY, round * 211 % EntityTypeKey.SLICES, Run.TIMEOUT));
-        } else if (round % 4 == 2) {
-            MembershipChange move = MembershipChange.NONE
-                    .removing(new NodeId(nodes.get(0)))
-                    .adding(new NodeId(nodes.get(3)), Member.at(run.cluster().contact(nodes.get(3))));
-            MembershipOutcome outcome =
-                    Run.join(Raft.get(run.client()).operations().changeMembers(Account.KEY.group(), move, Run.TIMEOUT));
-            assertEquals(MembershipOutcome.Result.DONE, outcome.result(), outcome::toString);
-            Collections.rotate(nodes, -1);
-        } else if (round % 4 == 3) {
-            killLeader(run);
+        switch (round % 4) {
+            case 1 -> {
+                Run.join(EntitySplitting.of(run.client())
+                        .split(Account.KEY, round * 211 % EntityTypeKey.SLICES, Run.TIMEOUT));
+            }
+            case 2 -> {
+                MembershipChange move = MembershipChange.NONE
+                        .removing(new NodeId(nodes.get(0)))
+                        .adding(
+                                new NodeId(nodes.get(3)),
+                                Member.at(run.cluster().contact(nodes.get(3))));
+                MembershipOutcome outcome = Run.join(
+                        Raft.get(run.client()).operations().changeMembers(Account.KEY.group(), move, Run.TIMEOUT));
+                assertEquals(MembershipOutcome.Result.DONE, outcome.result(), outcome::toString);
+                Collections.rotate(nodes, -1);
+            }
+            case 3 -> {
+                killLeader(run);
+            }
+            default -> {}
         }
     }
 

@@ -27,38 +27,38 @@ class ChunkedInputTest {
         long number = random.nextLong() >> random.nextInt(64);
         byte[] bytes = new byte[random.nextInt(1 << random.nextInt(12))];
         random.nextBytes(bytes);
-        switch (random.nextInt(8)) {
+        return switch (random.nextInt(8)) {
             case 0 -> {
                 output.writeVarLong(number, false);
-                return input -> assertEquals(number, input.readVarLong(false));
+                yield input -> assertEquals(number, input.readVarLong(false));
             }
             case 1 -> {
                 output.writeVarInt((int) number, true);
-                return input -> assertEquals((int) number, input.readVarInt(true));
+                yield input -> assertEquals((int) number, input.readVarInt(true));
             }
             case 2 -> {
                 output.writeLong(number);
-                return input -> assertEquals(number, input.readLong());
+                yield input -> assertEquals(number, input.readLong());
             }
             case 3, 4 -> {
                 String text = (random.nextBoolean() ? "ab" : "ä€").repeat(bytes.length);
                 output.writeString(text);
-                return input -> assertEquals(text, input.readString());
+                yield input -> assertEquals(text, input.readString());
             }
             case 5 -> {
                 long[] numbers = random.longs(bytes.length / 8).toArray();
                 output.writeLongs(numbers, 0, numbers.length);
-                return input -> assertArrayEquals(numbers, input.readLongs(numbers.length));
+                yield input -> assertArrayEquals(numbers, input.readLongs(numbers.length));
             }
             case 6 -> {
                 output.writeBytes(bytes);
-                return input -> input.skip(bytes.length);
+                yield input -> input.skip(bytes.length);
             }
             default -> {
                 output.writeBytes(bytes);
-                return input -> assertArrayEquals(bytes, input.readBytes(bytes.length));
+                yield input -> assertArrayEquals(bytes, input.readBytes(bytes.length));
             }
-        }
+        };
     }
 
     @ParameterizedTest

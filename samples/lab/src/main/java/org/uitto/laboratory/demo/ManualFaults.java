@@ -148,55 +148,55 @@ final class ManualFaults implements PageActions {
     }
 
     private String apply(String action, String target) {
-        switch (action) {
+        return switch (action) {
             case "kill" -> {
                 cluster.kill(target);
                 killed.add(target);
                 paused.remove(target);
                 slow.remove(target);
-                return "Node " + target + " was killed.";
+                yield "Node " + target + " was killed.";
             }
             case "restart" -> {
                 start(target);
-                return "Node " + target + " is starting.";
+                yield "Node " + target + " is starting.";
             }
             case "pause" -> {
                 cluster.pause(target);
                 paused.add(target);
-                return "Node " + target + " is paused.";
+                yield "Node " + target + " is paused.";
             }
             case "resume" -> {
                 cluster.resume(target);
                 paused.remove(target);
-                return "Node " + target + " is resumed.";
+                yield "Node " + target + " is resumed.";
             }
             case "isolate" -> {
                 linksOf(target).forEach(this::cutLink);
-                return "Node " + target + " is cut off.";
+                yield "Node " + target + " is cut off.";
             }
             case "rejoin" -> {
                 linksOf(target).forEach(this::healLink);
-                return "Node " + target + " is connected again.";
+                yield "Node " + target + " is connected again.";
             }
             case "slow" -> {
                 cluster.sendLine(target, InducedFaults.slow(SLOW_BY));
                 slow.add(target);
-                return "The disk of node " + target + " is slow.";
+                yield "The disk of node " + target + " is slow.";
             }
             case "fast" -> {
                 cluster.sendLine(target, InducedFaults.slow(Duration.ZERO));
                 slow.remove(target);
-                return "The disk of node " + target + " is back to normal.";
+                yield "The disk of node " + target + " is back to normal.";
             }
             case "cut" -> {
                 cutLink(target);
-                return "The link between " + target.replace(" ", " and ") + " is cut.";
+                yield "The link between " + target.replace(" ", " and ") + " is cut.";
             }
             default -> {
                 healLink(target);
-                return "The link between " + target.replace(" ", " and ") + " is restored.";
+                yield "The link between " + target.replace(" ", " and ") + " is restored.";
             }
-        }
+        };
     }
 
     private void start(String node) {

@@ -195,7 +195,7 @@ class AnyNodeTest {
                 unsubscribe();
             }
         };
-        CompletableFuture<?> unused = BlockingCalls.call(() -> with(node, client -> {
+        var _ = BlockingCalls.call(() -> with(node, client -> {
             client.subscribe(listener, channel);
             return listener;
         }));

@@ -32,7 +32,7 @@ record Chunk(String name, Prototype main, long bytes) {
         meter.reserve(bytes);
         // The compiler folds powers with the math library that was created last, and only approximates them without
         // one.
-        JseMathLib unused = new JseMathLib();
+        var _ = new JseMathLib();
         try {
             Prototype main = LuaC.instance.compile(metered(SourceTranslator.translate(source, meter), meter), "=chunk");
             finish(main);

@@ -20,7 +20,36 @@ public final class PersistencePluginStarter {
     private static final String DEFAULT_JOURNAL = "pekko.persistence.journal.plugin";
     private static final String DEFAULT_SNAPSHOT_STORE = "pekko.persistence.snapshot-store.plugin";
 
+    private static final String ACCEPT_DATA_LOSS = "uitto-h2.accept-data-loss";
+
     private PersistencePluginStarter() {}
+
+    /** Refuses H2, which has no fsync on commit, unless the configuration accepts the loss. */
+    static void requireFsync(Config config) {
+        if (config.hasPath(ACCEPT_DATA_LOSS) && config.getBoolean(ACCEPT_DATA_LOSS)) {
+            return;
+        }
+        for (String path : List.of(JOURNAL, SNAPSHOT_STORE)) {
+            String plugin = selected(config, path, path.equals(JOURNAL) ? DEFAULT_JOURNAL : DEFAULT_SNAPSHOT_STORE);
+            if (!plugin.isEmpty() && isH2(config, plugin)) {
+                throw SettingException.at(
+                        config,
+                        path,
+                        plugin + " stores its data in H2, which has no fsync on commit, so a power failure loses"
+                                + " acknowledged writes. If this data may be lost, set " + ACCEPT_DATA_LOSS + " = on."
+                                + " Otherwise set it only until you have switched the nodes to another journal, one"
+                                + " at a time. See docs/operate/journals.md.");
+            }
+        }
+    }
+
+    private static boolean isH2(Config config, String plugin) {
+        String shared = plugin + ".use-shared-db";
+        String profile = config.hasPath(shared)
+                ? "pekko-persistence-jdbc.shared-databases." + config.getString(shared) + ".profile"
+                : plugin + ".slick.profile";
+        return config.hasPath(profile) && config.getString(profile).equals("slick.jdbc.H2Profile$");
+    }
 
     /**
      * Starts the plugins with their final settings.
@@ -56,8 +85,12 @@ public final class PersistencePluginStarter {
     }
 
     /** @param ifEmpty the setting of Pekko's default plugin, used if {@code path} is empty */
+    private static String selected(Config config, String path, String ifEmpty) {
+        return config.getString(config.getString(path).isEmpty() ? ifEmpty : path);
+    }
+
     private static String plugin(Config config, String path, String ifEmpty) {
-        String plugin = config.getString(config.getString(path).isEmpty() ? ifEmpty : path);
+        String plugin = selected(config, path, ifEmpty);
         if (plugin.isEmpty() && path.equals(SNAPSHOT_STORE)) {
             return "pekko.persistence.no-snapshot-store";
         }

@@ -71,6 +71,7 @@ public final class StartupCheck {
                                     .getMessage());
         }
         if (settings.node().isPresent()) {
+            PersistencePluginStarter.requireFsync(config);
             DataDirectoryCheck.run(config);
             EmbeddedStores.check(config);
             BackupSettingsCheck.run(config);

@@ -2,7 +2,7 @@
 enabled: true
 
 # The name of the cluster, its pods and its volumes; empty for that of the release. A parent that has this chart twice needs it.
-# Never change it after the installation: the nodes would be replaced by an empty cluster.
+# Helm refuses to change it after the installation, because an empty cluster would replace the nodes.
 fullnameOverride: ""
 
 # The application's image, and the arguments of its entry point. Required.

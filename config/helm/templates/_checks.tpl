@@ -21,6 +21,16 @@
 {{- end }}
 {{- $_ := set .Release $key .Chart.Name }}
 
+{{/* The volumes have the cluster's name. "uitto.org/chart" tells the aliases of a parent apart; earlier versions did not set it. */}}
+{{- if and .Release.IsUpgrade (not (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "uitto.name" .))) }}
+{{- range get (lookup "apps/v1" "StatefulSet" .Release.Namespace "") "items" | default list }}
+{{- $notes := default dict .metadata.annotations }}
+{{- if and (eq (get $notes "meta.helm.sh/release-name") $.Release.Name) (eq (default "uitto/templates" (get $notes "uitto.org/chart")) $.Template.BasePath) }}
+{{- fail (printf "The cluster is installed as %s, and the name %s would replace it with an empty one. Set fullnameOverride=%s. If you want an empty cluster, first stop the installed one, which keeps its volumes: kubectl delete statefulset %s --namespace %s" .metadata.name (include "uitto.name" $) .metadata.name .metadata.name $.Release.Namespace) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{- if hasKey (default dict .Values.podLabels) "app" }}
 {{- fail "podLabels sets app, by which the chart selects its pods. Use another label, such as app.kubernetes.io/name." }}
 {{- end }}

@@ -24,7 +24,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ quote $name }}
-  annotations: { uitto.org/replicas: "{{ .Values.replicas }}" }
+  annotations: { uitto.org/replicas: "{{ .Values.replicas }}", uitto.org/chart: {{ quote .Template.BasePath }} }
 spec:
   serviceName: {{ quote $name }}
   replicas: {{ .Values.replicas }}

@@ -179,6 +179,9 @@ class ChartTemplateTest {
         Process unnamed = helm("{ orders: { image: a }, shipping: { image: b } }");
 
         assertEquals("a", one.at(NODE + "/spec/containers/0/image").asText());
+        assertEquals(
+                "parent/charts/shipping/templates",
+                two.at("/StatefulSet shipping/metadata/annotations/uitto.org~1chart").asText());
         one.fieldNames().forEachRemaining(name -> assertEquals(one.get(name), two.get(name)));
         assertEquals(2 * one.size(), two.size());
         String error = new String(unnamed.getErrorStream().readAllBytes(), UTF_8);
@@ -208,19 +211,43 @@ class ChartTemplateTest {
             if (!volumeOfPod.isEmpty()) {
                 kubernetes.addPod("shop-1", volumeOfPod);
             }
-            options.addAll(List.of(
-                    "--dry-run=server",
-                    "--disable-openapi-validation",
-                    "--kubeconfig",
-                    kubernetes.writeConfig(folder).toString()));
 
-            Process helm = helm("{ image: x, trustedNetwork: true, guardScaling: false, tlsSecret: '" + secret + "' }");
-            helm.getInputStream().readAllBytes();
-            String error = new String(helm.getErrorStream().readAllBytes(), UTF_8);
-
-            assertEquals(isRefused, error.contains("kubectl delete statefulset shop"), error);
-            assertEquals(isRefused, helm.waitFor() != 0, error);
+            assertRefusal(kubernetes, "trustedNetwork: true, tlsSecret: '" + secret + "'", isRefused, "kubectl delete statefulset shop");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "shop,   shop,  uitto/templates,               orders, true",
+        "orders, shop,  '',                            '',     true",
+        "orders, shop,  uitto/templates,               orders, false",
+        "other,  other, uitto/templates,               '',     false",
+        "orders, shop,  parent/charts/other/templates, '',     false"
+    })
+    void anInstalledClusterIsNotRenamed(String installed, String release, String owner, String name, boolean isRefused)
+            throws Exception {
+        try (FakeApiServer kubernetes = new FakeApiServer()) {
+            kubernetes.setStatefulSet(installed, release, owner);
+            options.add("--is-upgrade");
+
+            assertRefusal(kubernetes, "fullnameOverride: '" + name + "'", isRefused, "Set fullnameOverride=" + installed);
+        }
+    }
+
+    private void assertRefusal(FakeApiServer kubernetes, String values, boolean isRefused, String remedy)
+            throws Exception {
+        options.addAll(List.of(
+                "--dry-run=server",
+                "--disable-openapi-validation",
+                "--kubeconfig",
+                kubernetes.writeConfig(folder).toString()));
+
+        Process helm = helm("{ image: x, guardScaling: false, " + values + " }");
+        helm.getInputStream().readAllBytes();
+        String error = new String(helm.getErrorStream().readAllBytes(), UTF_8);
+
+        assertEquals(isRefused, error.contains(remedy), error);
+        assertEquals(isRefused, helm.waitFor() != 0, error);
     }
 
     @Test

@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The part of Kubernetes' API that Helm needs to look up a pod. */
+/** The part of Kubernetes' API that Helm needs to look up pods and StatefulSets. */
 final class FakeApiServer implements AutoCloseable {
     private final Map<String, String> documents = new ConcurrentHashMap<>(Map.of(
             "/version", "{'major': '1', 'minor': '34', 'gitVersion': 'v1.34.0'}",
@@ -55,6 +55,17 @@ final class FakeApiServer implements AutoCloseable {
                 "/api/v1/namespaces/default/pods/" + name,
                 "{'apiVersion': 'v1', 'kind': 'Pod', 'metadata': {'name': '%s'}, 'spec': {'volumes': [{'name': '%s'}]}}"
                         .formatted(name, volume));
+    }
+
+    /** @param chart the annotation that names the chart; empty for none */
+    void setStatefulSet(String name, String release, String chart) {
+        String path = "/apis/apps/v1/namespaces/default/statefulsets";
+        String set = """
+                {'apiVersion': 'apps/v1', 'kind': 'StatefulSet',
+                 'metadata': {'name': '%s', 'annotations': {'meta.helm.sh/release-name': '%s'%s}}}
+                """.formatted(name, release, chart.isEmpty() ? "" : ", 'uitto.org/chart': '" + chart + "'");
+        documents.put(path + "/" + name, set);
+        documents.put(path, "{'apiVersion': 'apps/v1', 'kind': 'StatefulSetList', 'items': [" + set + "]}");
     }
 
     Path writeConfig(Path folder) throws IOException {

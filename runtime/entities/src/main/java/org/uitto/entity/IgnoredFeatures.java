@@ -8,7 +8,6 @@ import java.util.TreeSet;
 import org.apache.pekko.actor.typed.ChildFailed;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Terminated;
-import org.apache.pekko.persistence.typed.javadsl.Recovery;
 import org.uitto.replicated.EventSourcedBehavior;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.PersistentBehavior;
@@ -42,9 +41,6 @@ final class IgnoredFeatures {
                 .filter(signal -> !signal.isInstance(PostStop.instance()) && !DELIVERED_SIGNALS.contains(signal))
                 .forEach(signal -> names.add("the handler of " + signal.getSimpleName()));
         if (behavior instanceof EventSourcedBehavior<?, ?, ?> ported) {
-            if (ported.recovery().equals(Recovery.disabled())) {
-                names.add("Recovery.disabled");
-            }
             String journal = ported.journalPluginId().isEmpty()
                     ? config.getString("pekko.persistence.journal.plugin")
                     : ported.journalPluginId();
@@ -70,7 +66,6 @@ final class IgnoredFeatures {
                 "configure uitto.snapshot and uitto.events";
             case "journalPluginId", "withJournalPluginId", "durableStateStorePluginId" ->
                 "the data is in the log of the group";
-            case "Recovery.disabled" -> "an entity has its state until it is deleted";
             case "event-adapters" -> "override eventAdapter and tagsFor";
             default -> "this signal never arrives; watch the group's status and metrics";
         };

@@ -29,6 +29,7 @@ import org.apache.pekko.persistence.typed.EventAdapter;
 import org.apache.pekko.persistence.typed.EventSeq;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.SnapshotAdapter;
+import org.apache.pekko.persistence.typed.javadsl.Recovery;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -46,6 +47,8 @@ import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.CommandHandlerBuilder;
 import org.uitto.replicated.EffectFactories;
+import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.EventSourcedBehavior;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicationException;
@@ -365,6 +368,33 @@ class PekkoBehaviorsTest {
                 "interceptor", _ -> Behaviors.monitor(Dial.class, KIT.system().ignoreRef(), new PlainDial()));
 
         assertRefused("not running as an entity", () -> new PlainDial().lastSequenceNumber());
+    }
+
+    @Test
+    void refusesDisabledRecovery() {
+        assertNotHosted(
+                "Dial uses Recovery.disabled()",
+                _ -> new EventSourcedBehavior<Dial, Integer, Integer>(PersistenceId.ofUniqueId("dial")) {
+                    @Override
+                    public Integer emptyState() {
+                        return 0;
+                    }
+
+                    @Override
+                    public org.uitto.replicated.CommandHandler<Dial, Integer, Integer> commandHandler() {
+                        return (_, dial) -> Effect().persist(dial.steps());
+                    }
+
+                    @Override
+                    public EventHandler<Integer, Integer> eventHandler() {
+                        return Integer::sum;
+                    }
+
+                    @Override
+                    public Recovery recovery() {
+                        return Recovery.disabled();
+                    }
+                });
     }
 
     @Test

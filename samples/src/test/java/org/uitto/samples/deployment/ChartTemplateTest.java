@@ -181,7 +181,8 @@ class ChartTemplateTest {
         assertEquals("a", one.at(NODE + "/spec/containers/0/image").asText());
         assertEquals(
                 "parent/charts/shipping/templates",
-                two.at("/StatefulSet shipping/metadata/annotations/uitto.org~1chart").asText());
+                two.at("/StatefulSet shipping/metadata/annotations/uitto.org~1chart")
+                        .asText());
         one.fieldNames().forEachRemaining(name -> assertEquals(one.get(name), two.get(name)));
         assertEquals(2 * one.size(), two.size());
         String error = new String(unnamed.getErrorStream().readAllBytes(), UTF_8);
@@ -212,7 +213,11 @@ class ChartTemplateTest {
                 kubernetes.addPod("shop-1", volumeOfPod);
             }
 
-            assertRefusal(kubernetes, "trustedNetwork: true, tlsSecret: '" + secret + "'", isRefused, "kubectl delete statefulset shop");
+            assertRefusal(
+                    kubernetes,
+                    "trustedNetwork: true, tlsSecret: '" + secret + "'",
+                    isRefused,
+                    "kubectl delete statefulset shop");
         }
     }
 
@@ -230,7 +235,8 @@ class ChartTemplateTest {
             kubernetes.setStatefulSet(installed, release, owner);
             options.add("--is-upgrade");
 
-            assertRefusal(kubernetes, "fullnameOverride: '" + name + "'", isRefused, "Set fullnameOverride=" + installed);
+            assertRefusal(
+                    kubernetes, "fullnameOverride: '" + name + "'", isRefused, "Set fullnameOverride=" + installed);
         }
     }
 

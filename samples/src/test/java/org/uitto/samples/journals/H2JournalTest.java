@@ -10,7 +10,8 @@ import java.util.List;
 final class H2JournalTest extends OtherJournalTest {
     @Override
     List<String> lines(String node, Path data) {
-        return List.of(include("journal-h2.conf"), "uitto-h2.accept-data-loss = on", "uitto-h2.file = \"" + data + "\"");
+        return List.of(
+                include("journal-h2.conf"), "uitto-h2.accept-data-loss = on", "uitto-h2.file = \"" + data + "\"");
     }
 
     @Override

@@ -170,7 +170,8 @@ public final class EntityImport {
 
     /**
      * Also imports entities whose first events are missing and not covered by a snapshot: for a journal with a classic
-     * event adapter that drops events. Otherwise such an entity is skipped.
+     * event adapter that drops events. Otherwise such an entity is skipped. It is also skipped if the old snapshot store
+     * is unknown; if there was none, pass {@code pekko.persistence.no-snapshot-store} to {@link #withSnapshotStore}.
      */
     public EntityImport withGaps() {
         requireEvents("withGaps");

@@ -15,11 +15,7 @@ record EventImportSource(ImportRun run, SourceJournal journal, SourceSnapshots s
                     .warn(journal.plugin() + " does not show whether events need a typed event adapter."
                             + " Name the plugin that wrote them with withWriteJournal.");
         }
-        return new EventImportSource(
-                run,
-                journal,
-                snapshots,
-                new ImportTranslator(run.plan(), journal.hasClassicAdapters(), run.progress()));
+        return new EventImportSource(run, journal, snapshots, new ImportTranslator(run.plan()));
     }
 
     @Override

@@ -11,32 +11,20 @@ import org.uitto.kryo.KryoSerializationException;
 
 /** Applies the typed adapters and the translations of an import, and detects an adapter that the user did not pass. Thread-safe. */
 final class ImportTranslator {
-    private static final String PASS_ADAPTER =
-            "If the old behavior has an eventAdapter(), pass it to withEventAdapter.";
-
     private final ImportPlan plan;
-    private final ImportProgress progress;
 
-    /** Whether a classic adapter or a translation may already do what a manifest calls for. */
-    private final boolean mayBeAdapted;
-
-    ImportTranslator(ImportPlan plan, boolean hasClassicAdapters, ImportProgress progress) {
+    ImportTranslator(ImportPlan plan) {
         this.plan = plan;
-        this.progress = progress;
-        this.mayBeAdapted = plan.translation != null || hasClassicAdapters;
     }
 
     /** Returns the events that {@code stored} becomes: one, several or none. */
     List<Object> events(StoredEvent stored) {
         Object payload = stored.payload() instanceof Tagged tagged ? tagged.payload() : stored.payload();
         if (plan.eventAdapter == null && !stored.manifest().isEmpty()) {
-            if (!mayBeAdapted) {
-                throw new EntitySkippedException(
-                        "Event " + stored.sequenceNr() + " was written by an event adapter, with manifest \""
-                                + stored.manifest() + "\", and none was applied. " + PASS_ADAPTER);
-            }
-            progress.warn("Some events have an adapter manifest and were imported without a typed adapter. "
-                    + PASS_ADAPTER + " Otherwise pass an adapter that returns each event unchanged.");
+            throw new EntitySkippedException("Event " + stored.sequenceNr()
+                    + " was written by an event adapter, with manifest \"" + stored.manifest()
+                    + "\". If the old behavior has an eventAdapter(), pass it to withEventAdapter. If a classic adapter or"
+                    + " a translation converts the event, pass an adapter that returns each event unchanged.");
         }
         List<Object> events = new ArrayList<>();
         for (Object event :

@@ -70,9 +70,11 @@ final class SingleEntityImporter {
             throw new EntitySkippedException(missing.getMessage() + " "
                     + store.map(plugin -> plugin + " has no snapshot that replaces the missing events.")
                             .orElse("To import its snapshot, name the old snapshot store with withSnapshotStore."));
-        } else if (store.isEmpty()) {
-            progress.warn(
-                    "Some entities lack events, which withGaps accepts. If events were deleted after a snapshot, the state of these entities is incorrect: discard them with EntityImport.forget, and name the old snapshot store with withSnapshotStore.");
+        } else if (store.isEmpty() && run.plan().snapshotStore == null) {
+            throw new EntitySkippedException(missing.getMessage()
+                    + " A snapshot may replace them, so withGaps needs the old snapshot store: name it with"
+                    + " withSnapshotStore. If the old application had none, pass \"" + SourceSnapshots.NO_STORE
+                    + "\".");
         }
         return events(next);
     }

@@ -86,10 +86,6 @@ final class SourceJournal {
         return replays != null;
     }
 
-    boolean hasClassicAdapters() {
-        return replays != null && replays.hasClassicAdapters();
-    }
-
     /** Returns the persistence ids that the read journal lists, if it can list any. */
     Source<String, NotUsed> persistenceIds() {
         return queries instanceof CurrentPersistenceIdsQuery ids ? ids.currentPersistenceIds() : Source.empty();

@@ -51,11 +51,6 @@ final class SourceJournalReplayer {
                 config.hasPath(bindings) && !config.getObject(bindings).isEmpty();
     }
 
-    /** Returns whether the plugin has classic event adapters, which may store manifests and drop events. */
-    boolean hasClassicAdapters() {
-        return hasClassicAdapters;
-    }
-
     /** Returns the events of {@code persistenceId} from sequence number {@code from}, inclusive. */
     Source<StoredEvent, NotUsed> events(String persistenceId, long from) {
         return Source.<Long, List<StoredEvent>>unfoldAsync(

@@ -23,7 +23,7 @@ import scala.jdk.javaapi.OptionConverters;
 /** Loads snapshots from the snapshot store of the old application. */
 final class SourceSnapshots {
     private static final String DEFAULT_PLUGIN = "pekko.persistence.snapshot-store.plugin";
-    private static final String NO_STORE = "pekko.persistence.no-snapshot-store";
+    static final String NO_STORE = "pekko.persistence.no-snapshot-store";
 
     /** A persistence id that has no snapshot. */
     private static final String PROBE = "uitto-import-probe";

@@ -24,7 +24,7 @@ final class StateImportSource implements ImportSource {
     StateImportSource(ImportRun run, SourceStates states) {
         this.run = run;
         this.states = states;
-        this.translator = new ImportTranslator(run.plan(), /* hasClassicAdapters= */ false, run.progress());
+        this.translator = new ImportTranslator(run.plan());
     }
 
     @Override

@@ -29,6 +29,7 @@ import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.persistence.JournalProtocol.DeleteMessagesTo;
 import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.jdbc.testkit.javadsl.SchemaUtils;
+import org.apache.pekko.persistence.typed.NoOpEventAdapter;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -181,14 +182,17 @@ class CompleteImportTest {
 
     @Tag("thorough")
     @Test
-    void warnsIfTranslationMayHaveReplacedTheAdapter() throws Exception {
+    void aTranslationDoesNotExcuseAMissingAdapter() throws Exception {
         persist(new FormerTill(persistenceId("anna"), "cents", NO_SNAPSHOT), List.of(3L));
 
-        ImportOutcome outcome = get(tills().translating(List::of).run());
+        EntityImport translated = tills().translating(List::of);
 
+        assertSkipped(get(translated.run()), "anna", "returns each event unchanged");
+        assertEquals(0, add("anna", 0));
+
+        assertTrue(get(translated.withEventAdapter(NoOpEventAdapter.instance()).run())
+                .isComplete());
         assertEquals(3, add("anna", 0));
-        assertFalse(outcome.isComplete());
-        assertTrue(outcome.toString().contains("withEventAdapter"), outcome::toString);
     }
 
     @Tag("thorough")

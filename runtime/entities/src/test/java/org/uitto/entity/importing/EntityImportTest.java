@@ -218,7 +218,12 @@ class EntityImportTest {
         journal.write("Wallet|anna", (Object[]) paid(1));
         assertEquals(1, joined(wallets().run()).skipped());
 
-        assertEquals(complete(1, 1), joined(wallets().withGaps().run()));
+        String reason = joined(wallets().withGaps().run()).reasons().toString();
+        assertTrue(reason.contains("withGaps needs the old snapshot store"), reason);
+        assertEquals(Content.of(), contentOf("anna"));
+
+        EntityImport withoutSnapshots = wallets().withGaps().withSnapshotStore("pekko.persistence.no-snapshot-store");
+        assertEquals(complete(1, 1), joined(withoutSnapshots.run()));
 
         assertEquals(Content.of(1), contentOf("anna"));
     }

@@ -7,6 +7,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.persistence.typed.javadsl.Recovery;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeInfo;
 import org.uitto.entity.EntityTypeKey;
@@ -152,6 +153,13 @@ public final class EntityInspector<Command> {
                     + " miss a restore. Name the id of such an entity with Entity.withExampleId.");
         }
         if (!isChecked) {
+            if (behavior instanceof EventSourcedBehavior<?, ?, ?> ported
+                    && ported.recovery().equals(Recovery.disabled())) {
+                throw new ConfigurationException("Entity type " + typeKey.name()
+                        + " uses Recovery.disabled(), but an entity keeps its state until it is deleted. Remove it, and"
+                        + " persist an event that resets the state where the entity must start empty."
+                        + " See docs/guide/migrating-from-pekko.md.");
+            }
             missing(behavior, storedEmptyState(HandlerRunner.ofEntity(behavior)))
                     .ifPresent(missing -> {
                         throw new ConfigurationException("The commands, events or states of entity type "

@@ -1,36 +1,51 @@
 package org.uitto.sql.internal;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.uitto.entity.internal.scan.Column;
 import org.uitto.tools.sql.SqlDatabase;
 import org.uitto.tools.sql.SqlFailure;
 
 /**
  * Refuses a query in which DuckDB would round decimals unasked. It does so in a UNION, a CASE and the like, where the
- * common type would need more than 38 digits, as that of two sums with different scales does.
+ * common type would need more than 38 digits, as that of two sums with different scales does. It also gives
+ * each step of a recursive query the types of the first, and each of several Parquet files the types of the first.
  *
  * <p>The casts are in the query's plan. But a plan does not show which of them the query has asked for, and DuckDB has no
  * plan for a query that reads a file. So the check plans a variant of the query, which never runs: its own casts start from
  * text, and empty tables take the place of its files.
  */
 final class DecimalCheck {
+    /** The columns of a file that {@code *} omits. */
+    private static final List<String> VIRTUAL_COLUMNS = List.of("filename", "file_index", "file_row_number");
+
     private final DuckDb database;
+    private final JsonNode syntax;
+    private final Set<String> namedColumns;
     private final List<String> emptyTables = new ArrayList<>();
 
-    private DecimalCheck(DuckDb database) {
+    private DecimalCheck(DuckDb database, JsonNode syntax) {
         this.database = database;
+        this.syntax = syntax;
+        this.namedColumns = syntax.findValues("column_names").stream()
+                .flatMap(JsonNode::valueStream)
+                .map(name -> name.asText().toLowerCase(Locale.ROOT))
+                .collect(Collectors.toSet());
     }
 
     /** Throws a {@link SqlFailure} if a valid query would round decimals, or cannot be checked. */
     static void requireExact(DuckDb database, String query) throws SQLException {
         JsonNode plan = database.planOf(query);
         if (isError(plan) || roundingIn(plan).isPresent()) {
-            plan = new DecimalCheck(database).planOfVariant(query);
+            plan = new DecimalCheck(database, database.syntaxOf(query)).planOfVariant();
         }
         if (isError(plan)) {
             throw new SqlFailure("Cannot check that the query keeps its decimals exact: "
@@ -48,13 +63,18 @@ final class DecimalCheck {
     }
 
     private static Optional<String> roundingIn(JsonNode node) {
-        if (node.path("type").asText().equals("OPERATOR_CAST")) {
+        String type = node.path("type").asText();
+        if (type.equals("LOGICAL_RECURSIVE_CTE")
+                && node.at("/children/1/expressions").valueStream().anyMatch(DecimalCheck::losesDigits)) {
+            return Optional.of("The recursive part of the query has more digits after the point than its first part, and"
+                    + " DuckDB would round them. Cast the column in both parts, as in x::DECIMAL(38, 6).");
+        } else if (type.equals("OPERATOR_CAST")) {
             List<JsonNode> from = node.at("/arguments/0").findParents("scale");
             List<JsonNode> to = node.path("return_type").findParents("scale");
             for (int i = 0; from.size() == to.size() && i < to.size(); i++) {
                 int scale = to.get(i).path("scale").asInt();
                 int needed = from.get(i).path("scale").asInt();
-                if (scale < needed && to.get(i).path("width").asInt() == Column.MAX_DIGITS) {
+                if (scale < needed) {
                     return Optional.of("The query combines decimals with " + scale + " and " + needed
                             + " digits after the point, and DuckDB would round the latter. Cast the former, as in sum(x)::DECIMAL(38, "
                             + needed + ").");
@@ -64,11 +84,19 @@ final class DecimalCheck {
         return node.valueStream().flatMap(child -> roundingIn(child).stream()).findFirst();
     }
 
-    private JsonNode planOfVariant(String query) throws SQLException {
-        JsonNode tree = database.syntaxOf(query);
+    /** Returns whether an expression casts a decimal to a smaller scale, or to an integer. */
+    private static boolean losesDigits(JsonNode expression) {
+        JsonNode to = expression.path("return_type");
+        return expression.path("type").asText().equals("OPERATOR_CAST")
+                && to.path("id").asText().matches("DECIMAL|U?\\w*INT|U?INTEGER")
+                && to.at("/type_info/scale").asInt()
+                        < expression.at("/arguments/0/type_info/scale").asInt();
+    }
+
+    private JsonNode planOfVariant() throws SQLException {
         try {
-            rewrite(tree);
-            return database.planOf(database.textOf(tree));
+            rewrite(syntax);
+            return database.planOf(database.textOf(syntax));
         } finally {
             for (String table : emptyTables) {
                 database.execute("DROP TABLE " + SqlDatabase.identifier(table));
@@ -81,7 +109,18 @@ final class DecimalCheck {
             rewrite(child);
         }
         switch (node.path("type").asText()) {
-            case "OPERATOR_CAST" -> startFromText((ObjectNode) node);
+            case "OPERATOR_CAST" -> {
+                if (node.findValuesAsText("type_name").contains(Column.DECIMAL)) {
+                    startFromText((ObjectNode) node);
+                }
+            }
+            case "RECURSIVE_CTE_NODE" -> {
+                for (JsonNode column : node.at("/right/select_list")) {
+                    if (column.path("type").asText().equals("OPERATOR_CAST")) {
+                        startFromText((ObjectNode) column);
+                    }
+                }
+            }
             case "BASE_TABLE" -> replaceIfFile((ObjectNode) node, node.path("table_name"));
             case "TABLE_FUNCTION" -> replaceIfFile((ObjectNode) node, node.at("/function/function_name"));
             default -> {}
@@ -89,10 +128,8 @@ final class DecimalCheck {
     }
 
     private void startFromText(ObjectNode cast) throws SQLException {
-        if (cast.findValuesAsText("type_name").contains(Column.DECIMAL)) {
-            ObjectNode toText = database.syntaxOf("SELECT 1::VARCHAR").withObject("/statements/0/node/select_list/0");
-            cast.set("child", toText.set("child", cast.get("child")));
-        }
+        ObjectNode toText = database.syntaxOf("SELECT 1::VARCHAR").withObject("/statements/0/node/select_list/0");
+        cast.set("child", toText.set("child", cast.get("child")));
     }
 
     /** @param name that of the table, the file or the function */
@@ -105,13 +142,47 @@ final class DecimalCheck {
             return;
         }
         String table = "uitto file " + emptyTables.size();
-        database.execute(
-                "CREATE TEMPORARY TABLE " + SqlDatabase.identifier(table) + " AS FROM (" + select + ") LIMIT 0");
+        database.execute("CREATE TEMPORARY TABLE " + SqlDatabase.identifier(table) + " AS FROM ("
+                + withVirtualColumns(tree, select) + ") LIMIT 0");
         emptyTables.add(table);
+        requireExactParquet(source, name.asText(), table);
         String alias = source.path("alias").asText();
         source.removeAll()
                 .setAll(database.syntaxOf("FROM " + SqlDatabase.identifier(table))
                         .withObject("/statements/0/node/from_table"));
         source.put("alias", alias.isEmpty() ? name.asText().replaceAll(".*[/\\\\]|\\..*", "") : alias);
+    }
+
+    /** Extends the tree of {@code select}, which has all columns of a file, by the virtual ones that the query names. */
+    private String withVirtualColumns(JsonNode tree, String select) throws SQLException {
+        ObjectNode node = tree.withObject("/statements/0/node");
+        for (String column : VIRTUAL_COLUMNS) {
+            if (namedColumns.contains(column) && !database.isValid("SELECT " + column + " FROM (" + select + ")")) {
+                ArrayNode columns = node.withArray("/select_list");
+                columns.add(database.syntaxOf("SELECT " + column).at("/statements/0/node/select_list/0"));
+                if (!database.isValid(database.textOf(tree))) {
+                    columns.remove(columns.size() - 1);
+                }
+            }
+        }
+        return database.textOf(tree);
+    }
+
+    /** Refuses Parquet files of which one has a higher scale than the column of {@code table}, which stands for all. */
+    private void requireExactParquet(JsonNode source, String name, String table) throws SQLException {
+        JsonNode tree = database.syntaxOf("FROM parquet_schema(" + DuckDb.literal(name) + ")");
+        if (name.matches("(?i)read_parquet|parquet_scan")) {
+            tree.withObject("/statements/0/node/from_table/function").withArrayProperty("arguments")
+                    .set(0, source.at("/function/arguments/0"));
+        } else if (!name.matches("(?i).*\\.parquet")) {
+            return;
+        }
+        String rounded = database.valueOf("coalesce(min(f.name || ' of ' || f.file_name), '') FROM ("
+                + database.textOf(tree) + ") f JOIN duckdb_columns() c ON lower(c.column_name) = lower(f.name)"
+                + " WHERE c.table_name = " + DuckDb.literal(table) + " AND f.scale > c.numeric_scale");
+        if (!rounded.isEmpty()) {
+            throw new SqlFailure("DuckDB would round the column " + rounded + ", because another file has fewer digits"
+                    + " after the point. Read each file on its own, and combine them with UNION ALL.");
+        }
     }
 }

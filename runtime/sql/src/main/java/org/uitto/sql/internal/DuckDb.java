@@ -1,8 +1,10 @@
 package org.uitto.sql.internal;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.nio.file.Path;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -32,7 +34,7 @@ import org.uitto.tools.sql.SqlFailure;
 
 /** A DuckDB database that is only in memory, and never loads an extension. */
 final class DuckDb implements SqlDatabase {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = JsonMapper.builder().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS).build();
 
     private interface Action<T> {
         T run() throws SQLException;
@@ -78,7 +80,7 @@ final class DuckDb implements SqlDatabase {
         }
     }
 
-    private String valueOf(String expression) throws SQLException {
+    String valueOf(String expression) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet result = statement.executeQuery("SELECT " + expression)) {
             result.next();
@@ -145,10 +147,10 @@ final class DuckDb implements SqlDatabase {
 
     @Override
     public Set<String> tablesIn(String query) {
-        return QueryCheck.tablesIn(attempt(() -> syntaxOf(query)), limits.isRestricted(), this::isKeyword);
+        return attempt(() -> QueryCheck.tablesIn(this, query, limits.isRestricted()));
     }
 
-    private boolean isKeyword(String word) {
+    boolean isKeyword(String word) {
         return keywords.contains(word.toLowerCase(Locale.ROOT));
     }
 

@@ -1,10 +1,11 @@
 package org.uitto.sql.internal;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.sql.SQLException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.uitto.tools.sql.SqlDatabase;
@@ -20,7 +21,7 @@ final class QueryCheck {
     private static final Set<String> PURE_FUNCTIONS =
             Set.of("range", "generate_series", "unnest", "json_each", "json_tree");
 
-    private static final Pattern UNEXPECTED_WORD = Pattern.compile("at or near \"(\\w+)\"");
+    private static final Pattern UNEXPECTED_TOKEN = Pattern.compile("at or near \"(.+)\"");
 
     private final Set<String> tables = new TreeSet<>();
     private final boolean isRestricted;
@@ -29,16 +30,13 @@ final class QueryCheck {
         this.isRestricted = isRestricted;
     }
 
-    /**
-     * Returns the names of the tables, or throws a {@link SqlFailure} unless the tree is one statement that reads.
-     *
-     * @param isKeyword whether a word needs quotes to be a name
-     */
-    static Set<String> tablesIn(JsonNode root, boolean isRestricted, Predicate<String> isKeyword) {
+    /** Returns the names of the tables, or throws a {@link SqlFailure} unless the query is one statement that reads. */
+    static Set<String> tablesIn(DuckDb database, String query, boolean isRestricted) throws SQLException {
+        JsonNode root = database.syntaxOf(query);
         if (root.path("error").asBoolean()) {
             throw new SqlFailure(
                     root.path("error_type").asText().equals("parser")
-                            ? syntaxError(root.path("error_message").asText(), isKeyword)
+                            ? syntaxError(database, query, root)
                             : ONLY_READS);
         } else if (root.path("statements").size() != 1) {
             throw new SqlFailure(
@@ -49,13 +47,29 @@ final class QueryCheck {
         return check.tables;
     }
 
-    private static String syntaxError(String message, Predicate<String> isKeyword) {
-        Matcher word = UNEXPECTED_WORD.matcher(message);
-        return "The query is invalid: " + message
-                + (word.find() && isKeyword.test(word.group(1))
-                        ? ". " + word.group(1) + " is a keyword of SQL. As the name of a table or a column, it needs"
-                                + " double quotes: " + SqlDatabase.identifier(word.group(1)) + "."
-                        : "");
+    /** Names a keyword, at the unexpected token or before it, with whose quotes the parser gets further. */
+    private static String syntaxError(DuckDb database, String query, JsonNode error) throws SQLException {
+        String message = "The query is invalid: " + error.path("error_message").asText();
+        Matcher unexpected = UNEXPECTED_TOKEN.matcher(message);
+        if (!unexpected.find()) {
+            return message;
+        }
+        String token = Pattern.quote(unexpected.group(1));
+        for (String candidate : List.of("\\b" + token + "\\b", "\\b\\w+\\b(?=\\s*" + token + ")")) {
+            for (Matcher word = Pattern.compile(candidate).matcher(query); word.find(); ) {
+                if (!database.isKeyword(word.group())) {
+                    continue;
+                }
+                String quoted = SqlDatabase.identifier(word.group());
+                JsonNode retry =
+                        database.syntaxOf(query.substring(0, word.start()) + quoted + query.substring(word.end()));
+                if (retry.path("position").asInt(Integer.MAX_VALUE) > error.path("position").asInt() + "\"\"".length()) {
+                    return message + ". " + word.group() + " is a keyword of SQL. As the name of a table or a column,"
+                            + " it needs double quotes: " + quoted + ".";
+                }
+            }
+        }
+        return message;
     }
 
     private void visit(JsonNode node) {

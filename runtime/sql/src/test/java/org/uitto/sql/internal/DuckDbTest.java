@@ -107,6 +107,54 @@ class DuckDbTest {
         }
     }
 
+    @Test
+    void refusesToRoundTheStepsOfARecursionOrTheDefaultOfAWindow() {
+        String query = "with recursive r(n, v) as (select 1, %s union all select n + 1, %s from r where n < 2)"
+                + " select v from r where n = 2";
+
+        assertRefused("both parts", query.formatted("0", "v + 0.25"), LIMITS);
+        assertRefused("both parts", query.formatted("1.5", "v * 1.5"), LIMITS);
+        assertRefused("would round", "select lag(1.5, 1, 0.125) over ()", LIMITS);
+        assertEquals(List.of("0.25"), column(query.formatted("0::decimal(9, 2)", "v + 0.25"), LIMITS));
+        assertEquals(List.of("2.3"), column(query.formatted("1.5", "(v * 1.5)::decimal(2, 1)"), LIMITS));
+        assertEquals(List.of("3"), column(query.formatted("2", "(v * 1.4)::int"), LIMITS));
+    }
+
+    @Test
+    void readsSeveralFilesWithTheirNamesUnlessOneWouldBeRounded(@TempDir Path folder) {
+        try (SqlDatabase open = SqlDatabase.open(new SqlDatabase.Limits(0, "--memory", false))) {
+            open.writeParquet("select 10.25::decimal(19, 2) as fee", folder.resolve("1.parquet"));
+            open.writeParquet("select 0.004999::decimal(19, 6) as fee", folder.resolve("2.parquet"));
+            String files = DuckDb.literal(folder + "/*.parquet");
+            List<String> rows = new ArrayList<>();
+
+            open.query(
+                    "select parse_filename(f.filename), file_row_number, * from read_parquet(" + files
+                            + ", union_by_name = true) f order by 1",
+                    false,
+                    Optional.empty(),
+                    row -> rows.add(row.toString()));
+
+            assertEquals(List.of("[1.parquet, 0, 10.250000]", "[2.parquet, 0, 0.004999]"), rows);
+            for (String source : List.of(files, "read_parquet([" + files + "])")) {
+                SqlFailure failure = assertThrows(SqlFailure.class, () -> open.fieldsOf("from " + source));
+                assertTrue(String.valueOf(failure.getMessage()).contains("round the column fee"), failure::toString);
+            }
+        }
+    }
+
+    @Test
+    void namesTheKeywordThatNeedsQuotes() {
+        assertRefused("quotes: \"Order\"", "select * from Order", LIMITS);
+        assertRefused("quotes: \"order\"", "select order from t", LIMITS);
+        assertRefused("quotes: \"from\"", "select id, from, to from t", LIMITS);
+    }
+
+    @Test
+    void takesALiteralBeyondTheRangeOfADouble() {
+        assertEquals(List.of("inf"), column("select 1e400", LIMITS));
+    }
+
     private String json(String query) {
         List<String> lines = new ArrayList<>();
         ResultPrinter printer = new ResultPrinter(ResultPrinter.Format.JSON, database.fieldsOf(query), lines::add);

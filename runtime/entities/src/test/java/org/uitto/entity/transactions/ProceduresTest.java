@@ -364,6 +364,7 @@ public class ProceduresTest {
         List<Function<Map<String, Pet>, Object>> results = List.of(
                 Map::keySet,
                 Map::entrySet,
+                all -> new ConcurrentHashMap<>(all).keySet(),
                 all -> new ArrayList<>(all.values()).subList(0, 2),
                 all -> new ArrayList<>(all.values()).reversed(),
                 all -> new LinkedList<>(all.values()).reversed(),
@@ -398,6 +399,12 @@ public class ProceduresTest {
                 0.5,
                 assertInstanceOf(DoubleSummaryStatistics.class, byOwner.get("jdk"))
                         .getMin());
+        var infinite = (DoubleSummaryStatistics) call(custom(pets.andThen(all -> all.values().stream()
+                .collect(Collectors.summarizingDouble(pet -> (pet.name().length() - 1.5) / 0.0)))));
+        assertEquals(3, infinite.getCount());
+        assertEquals(
+                List.of(Double.NEGATIVE_INFINITY, Double.POSITIVE_INFINITY, Double.NaN),
+                List.of(infinite.getMin(), infinite.getMax(), infinite.getSum()));
 
         Custom report = custom(pets.andThen(all -> new Report(
                 all.values(),

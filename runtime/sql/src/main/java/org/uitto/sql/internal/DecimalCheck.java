@@ -41,8 +41,8 @@ final class DecimalCheck {
                 .collect(Collectors.toSet());
     }
 
-    /** Throws a {@link SqlFailure} if a valid query would round decimals, or cannot be checked. */
-    static void requireExact(DuckDb database, String query) throws SQLException {
+    /** Returns the checked plan, or throws a {@link SqlFailure} if a valid query would round decimals or cannot be checked. */
+    static JsonNode requireExact(DuckDb database, String query) throws SQLException {
         JsonNode plan = database.planOf(query);
         if (isError(plan) || roundingIn(plan).isPresent()) {
             plan = new DecimalCheck(database, database.syntaxOf(query)).planOfVariant();
@@ -56,6 +56,7 @@ final class DecimalCheck {
         if (rounding.isPresent()) {
             throw new SqlFailure(rounding.get());
         }
+        return plan;
     }
 
     private static boolean isError(JsonNode plan) {
@@ -66,8 +67,9 @@ final class DecimalCheck {
         String type = node.path("type").asText();
         if (type.equals("LOGICAL_RECURSIVE_CTE")
                 && node.at("/children/1/expressions").valueStream().anyMatch(DecimalCheck::losesDigits)) {
-            return Optional.of("The recursive part of the query has more digits after the point than its first part, and"
-                    + " DuckDB would round them. Cast the column in both parts, as in x::DECIMAL(38, 6).");
+            return Optional.of(
+                    "The recursive part of the query has more digits after the point than its first part, and"
+                            + " DuckDB would round them. Cast the column in both parts, as in x::DECIMAL(38, 6).");
         } else if (type.equals("OPERATOR_CAST")) {
             List<JsonNode> from = node.at("/arguments/0").findParents("scale");
             List<JsonNode> to = node.path("return_type").findParents("scale");
@@ -172,7 +174,8 @@ final class DecimalCheck {
     private void requireExactParquet(JsonNode source, String name, String table) throws SQLException {
         JsonNode tree = database.syntaxOf("FROM parquet_schema(" + DuckDb.literal(name) + ")");
         if (name.matches("(?i)read_parquet|parquet_scan")) {
-            tree.withObject("/statements/0/node/from_table/function").withArrayProperty("arguments")
+            tree.withObject("/statements/0/node/from_table/function")
+                    .withArrayProperty("arguments")
                     .set(0, source.at("/function/arguments/0"));
         } else if (!name.matches("(?i).*\\.parquet")) {
             return;

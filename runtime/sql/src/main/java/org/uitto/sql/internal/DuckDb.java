@@ -34,7 +34,9 @@ import org.uitto.tools.sql.SqlFailure;
 
 /** A DuckDB database that is only in memory, and never loads an extension. */
 final class DuckDb implements SqlDatabase {
-    private static final ObjectMapper JSON = JsonMapper.builder().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS).build();
+    private static final ObjectMapper JSON = JsonMapper.builder()
+            .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
+            .build();
 
     private interface Action<T> {
         T run() throws SQLException;
@@ -190,7 +192,7 @@ final class DuckDb implements SqlDatabase {
             throw new SqlFailure(String.valueOf(e.getMessage()), e);
         }
         return attempt(() -> {
-            DecimalCheck.requireExact(this, query);
+            OffsetCheck.requireNoIgnoredOffset(DecimalCheck.requireExact(this, query));
             return fields;
         });
     }

@@ -63,7 +63,8 @@ final class QueryCheck {
                 String quoted = SqlDatabase.identifier(word.group());
                 JsonNode retry =
                         database.syntaxOf(query.substring(0, word.start()) + quoted + query.substring(word.end()));
-                if (retry.path("position").asInt(Integer.MAX_VALUE) > error.path("position").asInt() + "\"\"".length()) {
+                if (retry.path("position").asInt(Integer.MAX_VALUE)
+                        > error.path("position").asInt() + "\"\"".length()) {
                     return message + ". " + word.group() + " is a keyword of SQL. As the name of a table or a column,"
                             + " it needs double quotes: " + quoted + ".";
                 }

@@ -144,6 +144,20 @@ class DuckDbTest {
     }
 
     @Test
+    void doesNotIgnoreTheOffsetOfALiteral() {
+        String query = "select count(*) from (values ('2026-01-01 03:00:00'::timestamp_ns)) t(x) where x ";
+
+        assertRefused("ignore the offset", query + "= '2026-01-01T12:00:00+09:00'", LIMITS);
+        assertRefused("ignore the offset", query + "between '2026-01-01' and '2026-01-01 02:30:00.5-00:30'", LIMITS);
+        for (String same : List.of(
+                "'2026-01-01T12:00:00+09:00'::TIMESTAMPTZ::TIMESTAMP",
+                "'2026-01-01T03:00:00Z'",
+                "'2026-01-01 03:00:00+00:00'")) {
+            assertEquals(List.of("1"), column(query + "= " + same, LIMITS));
+        }
+    }
+
+    @Test
     void namesTheKeywordThatNeedsQuotes() {
         assertRefused("quotes: \"Order\"", "select * from Order", LIMITS);
         assertRefused("quotes: \"order\"", "select order from t", LIMITS);
@@ -170,6 +184,11 @@ class DuckDbTest {
                 json("""
                         select 0.333::decimal(3, 3) a, -0.3::decimal(2, 2) b, 0.1::float c, [{'a FLOAT,': 0.1::float}] d,
                         ['nan'::float, '-inf'] e, 'NaN' f, null g"""));
+    }
+
+    @Test
+    void dropsTheTrailingCommaOfAJsonValue() {
+        assertEquals("{\"a\":[1]}", json("select '[1,]'::json a"));
     }
 
     @Test

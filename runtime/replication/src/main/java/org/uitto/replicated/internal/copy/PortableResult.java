@@ -8,6 +8,7 @@ import java.util.LinkedList;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.ClassModel;
@@ -56,6 +57,7 @@ public final class PortableResult {
                 new ResultStandIns.Longs(of.getCount(), of.getMin(), of.getMax(), of.getSum());
             case DoubleSummaryStatistics of ->
                 new ResultStandIns.Doubles(of.getCount(), of.getMin(), of.getMax(), of.getSum());
+            case ConcurrentHashMap.KeySetView<?, ?> _ -> CollectionViews.contentsOf(value);
             case Queue<?> queue when isHidden -> new LinkedList<>(queue);
             case Collection<?> _, Map<?, ?> _ when isHidden -> CollectionViews.contentsOf(value);
             default -> value;

@@ -74,8 +74,13 @@ public final class ResultStandIns {
     }
 
     static final class Doubles extends DoubleSummaryStatistics {
+        /** The JDK refuses a sum of NaN beside other bounds, which infinities of both signs give, so it is added up again. */
         Doubles(long count, double min, double max, double sum) {
-            super(count, min, max, sum);
+            boolean hasBothInfinities = Double.isNaN(sum) && !Double.isNaN(min);
+            super(hasBothInfinities ? count - 1 : count, min, max, hasBothInfinities ? Double.NEGATIVE_INFINITY : sum);
+            if (hasBothInfinities) {
+                combine(new DoubleSummaryStatistics(1, min, max, Double.POSITIVE_INFINITY));
+            }
         }
     }
 

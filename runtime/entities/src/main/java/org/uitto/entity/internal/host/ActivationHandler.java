@@ -286,28 +286,32 @@ final class ActivationHandler<Command> {
             return stop(entities, activation);
         } else if (message == Step.RESTART || activation.evicted != null) {
             return persist(entities, List.of(), after -> activations.restart(activation, after));
-        } else if (message == Step.UNSTASH) {
-            return unstash(entities, activation);
-        } else if (message == Step.RETRY) {
-            Object delayed = activations.takeDelayed(activation);
-            return delayed == null ? Decision.none(entities) : accept(entities, activation, delayed);
-        } else if (message instanceof Resolved own) {
-            return receive(entities, activation, own.message(), Source.SELF);
-        } else if (message instanceof Drop drop) {
-            return drop(entities, activation, drop);
-        } else if (message instanceof KeyedCall) {
-            return receive(entities, activation, message, Source.STASH);
-        } else if (message instanceof ClusterSharding.Passivate<?> request
-                && !request.entity().equals(actor.self())) {
-            request.entity().unsafeUpcast().tell(request);
-            return Decision.none(entities);
-        } else if (message == Step.PASSIVATE && activation.hasWork()) {
-            return Decision.none(entities); // It was idle until a moment ago.
-        } else if (!activation.delayed.isEmpty()) {
-            activations.delayLast(activation, message);
-            return Decision.none(entities);
         }
-        return accept(entities, activation, message);
+        return switch (message) {
+            case Step step when step == Step.UNSTASH -> unstash(entities, activation);
+            case Step step
+            when step == Step.RETRY -> {
+                Object delayed = activations.takeDelayed(activation);
+                yield delayed == null ? Decision.none(entities) : accept(entities, activation, delayed);
+            }
+            // It was idle until a moment ago.
+            case Step step when step == Step.PASSIVATE && activation.hasWork() -> Decision.none(entities);
+            case Resolved own -> receive(entities, activation, own.message(), Source.SELF);
+            case Drop drop -> drop(entities, activation, drop);
+            case KeyedCall _ -> receive(entities, activation, message, Source.STASH);
+            case ClusterSharding.Passivate<?> request
+            when !request.entity().equals(actor.self()) -> {
+                request.entity().unsafeUpcast().tell(request);
+                yield Decision.none(entities);
+            }
+            default -> {
+                if (activation.delayed.isEmpty()) {
+                    yield accept(entities, activation, message);
+                }
+                activations.delayLast(activation, message);
+                yield Decision.none(entities);
+            }
+        };
     }
 
     /** Resolves a message of the entity's actor when its turn has come, so a timer can be cancelled until then. */

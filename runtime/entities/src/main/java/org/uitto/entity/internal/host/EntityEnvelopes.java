@@ -125,22 +125,43 @@ public record EntityEnvelopes(EntityTypeKey<?> key, String firstGroup, int confi
     }
 
     private static @Nullable StashChange stashChangeOf(EntityEvent event) {
-        if (event instanceof EntityEvent.Stashed stashed) {
-            return new StashChange(stashed.number(), StashChange.Kind.ADDED);
-        } else if (event instanceof EntityEvent.Unstashed removed) {
-            return new StashChange(
-                    removed.number(), removed.isDropped() ? StashChange.Kind.DROPPED : StashChange.Kind.HANDLED);
-        }
-        return event instanceof EntityEvent.Deleted ? new StashChange(StashChange.ALL, StashChange.Kind.DROPPED) : null;
+        return switch (event) {
+            case EntityEvent.Stashed stashed -> new StashChange(stashed.number(), StashChange.Kind.ADDED);
+            case EntityEvent.Unstashed removed ->
+                new StashChange(
+                        removed.number(), removed.isDropped() ? StashChange.Kind.DROPPED : StashChange.Kind.HANDLED);
+            case EntityEvent.Deleted _ -> new StashChange(StashChange.ALL, StashChange.Kind.DROPPED);
+            case EntityEvent.ChunkCopied _,
+                    EntityEvent.Divided _,
+                    EntityEvent.Erased _,
+                    EntityEvent.HandoverErased _,
+                    Happened _,
+                    EntityEvent.Imported _,
+                    EntityEvent.Remembered _,
+                    EntityEvent.SlicesMoved _,
+                    EntityEvent.SlicesReleased _,
+                    EntityEvent.SplitUpdated _,
+                    EntityEvent.TimersSet _ -> null;
+        };
     }
 
     private static Impact impactOf(EntityEvent event) {
-        if (event instanceof EntityEvent.Erased) {
-            return Impact.ERASES;
-        } else if (event instanceof EntityEvent.HandoverErased) {
-            return Impact.ERASES_EXCEPT_COPY;
-        }
-        return event instanceof EntityEvent.SlicesReleased ? Impact.DROPS_COPIES : Impact.NONE;
+        return switch (event) {
+            case EntityEvent.Erased _ -> Impact.ERASES;
+            case EntityEvent.HandoverErased _ -> Impact.ERASES_EXCEPT_COPY;
+            case EntityEvent.SlicesReleased _ -> Impact.DROPS_COPIES;
+            case EntityEvent.ChunkCopied _,
+                    EntityEvent.Deleted _,
+                    EntityEvent.Divided _,
+                    Happened _,
+                    EntityEvent.Imported _,
+                    EntityEvent.Remembered _,
+                    EntityEvent.SlicesMoved _,
+                    EntityEvent.SplitUpdated _,
+                    EntityEvent.Stashed _,
+                    EntityEvent.TimersSet _,
+                    EntityEvent.Unstashed _ -> Impact.NONE;
+        };
     }
 
     @Override

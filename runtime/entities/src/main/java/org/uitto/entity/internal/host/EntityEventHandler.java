@@ -138,19 +138,29 @@ final class EntityEventHandler<Command> {
     }
 
     private EntityTable apply(EntityTable entities, EntityEvent event, boolean isLogged) {
-        if (event instanceof Divided divided) {
-            return entities.withRange(new SliceRange(0, divided.groups()));
-        } else if (event instanceof EntityEvent.ChunkCopied copied) {
-            return MoveHandler.apply(entities, copied, page -> {
-                onCopied.accept(copied.moveId(), page);
-                return page.addTo(entities, codec, versions.forWholeState(), failures::recovered);
-            });
-        } else if (SplitHandler.isSplitEvent(event)) {
-            return SplitHandler.apply(key, entities, event);
-        } else if (event instanceof EntityEvent.Erased || event instanceof EntityEvent.HandoverErased) {
-            return entities.purging(
-                    key.sliceOf(event.entityId()), event.entityId()); // It was deleted before, or has moved.
-        }
+        return switch (event) {
+            case Divided divided -> entities.withRange(new SliceRange(0, divided.groups()));
+            case EntityEvent.ChunkCopied copied ->
+                MoveHandler.apply(entities, copied, page -> {
+                    onCopied.accept(copied.moveId(), page);
+                    return page.addTo(entities, codec, versions.forWholeState(), failures::recovered);
+                });
+            case EntityEvent.SplitUpdated _, EntityEvent.SlicesMoved _, EntityEvent.SlicesReleased _ ->
+                SplitHandler.apply(key, entities, event);
+            // The entity was deleted before, or has moved.
+            case EntityEvent.Erased _, EntityEvent.HandoverErased _ ->
+                entities.purging(key.sliceOf(event.entityId()), event.entityId());
+            case Deleted _,
+                    Happened _,
+                    Imported _,
+                    EntityEvent.Remembered _,
+                    EntityEvent.Stashed _,
+                    TimersSet _,
+                    EntityEvent.Unstashed _ -> applyInOwnedSlice(entities, event, isLogged);
+        };
+    }
+
+    private EntityTable applyInOwnedSlice(EntityTable entities, EntityEvent event, boolean isLogged) {
         String id = event.entityId();
         int slice = key.sliceOf(id);
         entities.requireOwned(key, slice, id);

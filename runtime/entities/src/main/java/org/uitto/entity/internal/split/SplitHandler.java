@@ -181,7 +181,7 @@ public final class SplitHandler {
         }
     }
 
-    /** Applies a {@linkplain #isSplitEvent split event}. */
+    /** Applies a {@link SplitUpdated}, {@link SlicesMoved} or {@link SlicesReleased}. */
     public static EntityTable apply(EntityTypeKey<?> key, EntityTable entities, EntityEvent event) {
         SplitState state = entities.splitState();
         if (event instanceof SplitUpdated updated) {
@@ -197,9 +197,5 @@ public final class SplitHandler {
             return divided.only(key, range.endingAt(cut.firstSlice())).withSplitState(state.withHandover(handover));
         }
         return entities.withSplitState(state.withHandover(null));
-    }
-
-    public static boolean isSplitEvent(EntityEvent event) {
-        return event instanceof SplitUpdated || event instanceof SlicesMoved || event instanceof SlicesReleased;
     }
 }

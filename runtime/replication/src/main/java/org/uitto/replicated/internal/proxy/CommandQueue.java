@@ -375,14 +375,12 @@ final class CommandQueue {
     }
 
     private static List<String> entitiesOf(PendingCommand command) {
-        if (command.command() instanceof Transact request) {
-            return request.participants();
-        } else if (command.command() instanceof ProcedureCall call) {
-            return List.of(call.mailbox());
-        }
-        return command.command() instanceof Envelope envelope
-                ? envelope.independentPart().map(List::of).orElse(List.of())
-                : List.of();
+        return switch (command.command()) {
+            case Transact request -> request.participants();
+            case ProcedureCall call -> List.of(call.mailbox());
+            case Envelope envelope -> envelope.independentPart().map(List::of).orElse(List.of());
+            case null, default -> List.of();
+        };
     }
 
     /** Removes and returns the command of {@code result}. A committed result also counts for the next command to be retried. */

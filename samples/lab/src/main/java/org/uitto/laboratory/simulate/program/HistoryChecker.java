@@ -296,32 +296,34 @@ final class HistoryChecker {
     /** Returns whether the manual names a cause of {@code failure} that this run has. */
     private boolean isAllowed(Request request, Throwable failure) {
         Kind kind = request.action.kind();
-        if (failure instanceof ReplicationException.IdempotencyKeyReused) {
-            return request.sharesKey || request.mayBeUnrecognized || (request.hasKey && mayBeErased(request));
-        } else if (failure instanceof ReplicationException.AlreadyHandled) {
-            return kind == Kind.DEFER;
-        } else if (failure instanceof ReplicationException.OutboxFull) {
-            return kind == Kind.SEND;
-        } else if (failure instanceof ReplicationException.DuplicateKey) {
-            return kind == Kind.ADD && program.has(Feature.UNIQUE);
-        } else if (ErrorCode.of(failure) == ErrorCode.KEY_OUTCOME_UNKNOWN && isFailureFree && kind != Kind.DEFER) {
-            return program.has(Feature.STASH) && (request.attemptCount > 1 || request.sharesKey);
-        } else if (failure instanceof ReplicationException.Rejected) {
-            return switch (ErrorCode.of(failure)) {
-                case HANDLER_FAILED -> kind == Kind.FAIL || breaksView(request) || meetsRemovedField(request, failure);
-                case UNIQUE_UNDECLARED -> program.has(Operation.UPDATE);
-                case STASH_FULL -> program.has(Feature.STASH);
-                case STASH_DROPPED -> mayDropStash(request);
-                case INCOMPLETE_STATE -> request.mayMeetOlderRelease;
-                case OUTDATED_VERSION -> program.mayWriteOlderVersion();
-                case NOT_SERIALIZABLE -> request.mayMeetRemovedField;
-                // The failure of a read has no code.
-                case OTHER -> kind == Kind.GET && meetsRemovedField(request, failure);
-                default -> false;
-            };
-        }
-        boolean mayLoseReply = !isFailureFree || kind == Kind.DEFER;
-        return mayLoseReply && (failure instanceof TimeoutException || failure instanceof ReplicationException);
+        return switch (failure) {
+            case ReplicationException.IdempotencyKeyReused _ ->
+                request.sharesKey || request.mayBeUnrecognized || (request.hasKey && mayBeErased(request));
+            case ReplicationException.AlreadyHandled _ -> kind == Kind.DEFER;
+            case ReplicationException.OutboxFull _ -> kind == Kind.SEND;
+            case ReplicationException.DuplicateKey _ -> kind == Kind.ADD && program.has(Feature.UNIQUE);
+            case Throwable _
+            when ErrorCode.of(failure) == ErrorCode.KEY_OUTCOME_UNKNOWN && isFailureFree && kind != Kind.DEFER ->
+                program.has(Feature.STASH) && (request.attemptCount > 1 || request.sharesKey);
+            case ReplicationException.Rejected _ ->
+                switch (ErrorCode.of(failure)) {
+                    case HANDLER_FAILED ->
+                        kind == Kind.FAIL || breaksView(request) || meetsRemovedField(request, failure);
+                    case UNIQUE_UNDECLARED -> program.has(Operation.UPDATE);
+                    case STASH_FULL -> program.has(Feature.STASH);
+                    case STASH_DROPPED -> mayDropStash(request);
+                    case INCOMPLETE_STATE -> request.mayMeetOlderRelease;
+                    case OUTDATED_VERSION -> program.mayWriteOlderVersion();
+                    case NOT_SERIALIZABLE -> request.mayMeetRemovedField;
+                    // The failure of a read has no code.
+                    case OTHER -> kind == Kind.GET && meetsRemovedField(request, failure);
+                    default -> false;
+                };
+            default -> {
+                boolean mayLoseReply = !isFailureFree || kind == Kind.DEFER;
+                yield mayLoseReply && (failure instanceof TimeoutException || failure instanceof ReplicationException);
+            }
+        };
     }
 
     /** An older leader has failed the entity, whose state a newer one has logged without a field. */

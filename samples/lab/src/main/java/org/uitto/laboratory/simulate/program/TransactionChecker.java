@@ -309,52 +309,58 @@ final class TransactionChecker {
         List<Kind> kinds =
                 call.writes.stream().map(write -> write.action.kind()).toList();
         boolean hasUpdates = program.has(Operation.UPDATE);
-        if (failure instanceof TransactionRequests.Aborted) {
-            return call.isAborting || call.isDelayed;
-        } else if (TransactionCall.isOutsideLog(failure)) {
-            return call.mayBeOutsideLog;
-        } else if (failure instanceof ReplicationException.IdempotencyKeyReused) {
-            Collection<String> sources = call.query == null ? call.sources() : erasedNanos.keySet();
-            return call.hasKey
-                    && (call.procedureNames.size() > 1 || sources.stream().anyMatch(id -> mayBeErased(call, id)));
-        } else if (failure instanceof ReplicationException.Refused refused) {
-            return kinds.contains(Kind.REFUSE)
-                    && kinds.indexOf(Kind.REFUSE) == Math.min(refused.step(), kinds.size() - 1);
-        } else if (failure instanceof ReplicationException.Conflict) {
-            boolean mayFallBack = call.isFallbackForced || hasUpdates || program.has(Operation.UPGRADE);
-            return call.isRun && !cluster.isFailureFree() && (!call.isProcedure || mayFallBack);
-        } else if (failure instanceof ReplicationException.DuplicateKey) {
-            return kinds.contains(Kind.ADD) && program.has(Feature.UNIQUE);
-        } else if (failure instanceof ReplicationException.OutboxFull) {
-            return kinds.contains(Kind.SEND);
-        } else if (failure instanceof ReplicationException.ViewUnavailable unavailable) {
-            boolean listsRecords = call.recordReads.stream().anyMatch(step -> step.method() == RecordType.Method.LIST);
-            return (call.query != null || listsRecords)
-                    && (unavailable.isBuilding() || hasUpdates)
-                    && (call.query != null || !lacksView(failure) || mayHaveMetChangesOfRecords(call));
-        } else if (failure instanceof ReplicationException.Rejected) {
-            return switch (ErrorCode.of(failure)) {
-                case HANDLER_FAILED -> kinds.contains(Kind.FAIL);
-                case UNIQUE_UNDECLARED -> hasUpdates;
-                case STASH_FULL, STEP_STASHED -> program.has(Feature.STASH);
-                case STEP_AFTER_BARRIER ->
-                    call.writes.stream().map(write -> write.entityId).distinct().count() < kinds.size();
-                // Each reply and the events of a SEND have all items of the entity, and the size limit applies to all
-                // steps together.
-                case TOO_LARGE ->
-                    program.has(Feature.LARGE_VALUES)
-                            || (program.has(Feature.LARGE_STATE)
-                                    && (program.has(Feature.JACKSON)
-                                                    ? kinds.size()
-                                                    : Collections.frequency(kinds, Kind.SEND))
-                                            > 1);
-                case OUTDATED_VERSION -> program.mayWriteOlderVersion();
-                case INCOMPLETE_STATE, NOT_SERIALIZABLE -> hasUpdates && program.logsStates();
-                default -> false;
-            };
-        }
-        return (!cluster.isFailureFree() || call.isDelayed)
-                && (failure instanceof TimeoutException || failure instanceof ReplicationException);
+        return switch (failure) {
+            case TransactionRequests.Aborted _ -> call.isAborting || call.isDelayed;
+            case Throwable _ when TransactionCall.isOutsideLog(failure) -> call.mayBeOutsideLog;
+            case ReplicationException.IdempotencyKeyReused _ -> {
+                Collection<String> sources = call.query == null ? call.sources() : erasedNanos.keySet();
+                yield call.hasKey
+                        && (call.procedureNames.size() > 1 || sources.stream().anyMatch(id -> mayBeErased(call, id)));
+            }
+            case ReplicationException.Refused refused ->
+                kinds.contains(Kind.REFUSE) && kinds.indexOf(Kind.REFUSE) == Math.min(refused.step(), kinds.size() - 1);
+            case ReplicationException.Conflict _ -> {
+                boolean mayFallBack = call.isFallbackForced || hasUpdates || program.has(Operation.UPGRADE);
+                yield call.isRun && !cluster.isFailureFree() && (!call.isProcedure || mayFallBack);
+            }
+            case ReplicationException.DuplicateKey _ -> kinds.contains(Kind.ADD) && program.has(Feature.UNIQUE);
+            case ReplicationException.OutboxFull _ -> kinds.contains(Kind.SEND);
+            case ReplicationException.ViewUnavailable unavailable -> {
+                boolean listsRecords =
+                        call.recordReads.stream().anyMatch(step -> step.method() == RecordType.Method.LIST);
+                yield (call.query != null || listsRecords)
+                        && (unavailable.isBuilding() || hasUpdates)
+                        && (call.query != null || !lacksView(failure) || mayHaveMetChangesOfRecords(call));
+            }
+            case ReplicationException.Rejected _ ->
+                switch (ErrorCode.of(failure)) {
+                    case HANDLER_FAILED -> kinds.contains(Kind.FAIL);
+                    case UNIQUE_UNDECLARED -> hasUpdates;
+                    case STASH_FULL, STEP_STASHED -> program.has(Feature.STASH);
+                    case STEP_AFTER_BARRIER ->
+                        call.writes.stream()
+                                        .map(write -> write.entityId)
+                                        .distinct()
+                                        .count()
+                                < kinds.size();
+                    // Each reply and the events of a SEND have all items of the entity, and the size limit applies to
+                    // all
+                    // steps together.
+                    case TOO_LARGE ->
+                        program.has(Feature.LARGE_VALUES)
+                                || (program.has(Feature.LARGE_STATE)
+                                        && (program.has(Feature.JACKSON)
+                                                        ? kinds.size()
+                                                        : Collections.frequency(kinds, Kind.SEND))
+                                                > 1);
+                    case OUTDATED_VERSION -> program.mayWriteOlderVersion();
+                    case INCOMPLETE_STATE, NOT_SERIALIZABLE -> hasUpdates && program.logsStates();
+                    default -> false;
+                };
+            default ->
+                (!cluster.isFailureFree() || call.isDelayed)
+                        && (failure instanceof TimeoutException || failure instanceof ReplicationException);
+        };
     }
 
     private static boolean lacksView(Throwable failure) {

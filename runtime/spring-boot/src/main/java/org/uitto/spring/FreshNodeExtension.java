@@ -1,13 +1,13 @@
 package org.uitto.spring;
 
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
 import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 import org.springframework.test.annotation.DirtiesContext.HierarchyMode;
 import org.springframework.test.context.BootstrapUtils;
-import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.test.context.TestContextAnnotationUtils;
 
 /**
@@ -16,18 +16,24 @@ import org.springframework.test.context.TestContextAnnotationUtils;
  */
 final class FreshNodeExtension implements TestInstancePreConstructCallback {
     @Override
+    public ExtensionContextScope getTestInstantiationExtensionContextScope(ExtensionContext root) {
+        return ExtensionContextScope.TEST_METHOD;
+    }
+
+    @Override
     public void preConstructTestInstance(TestInstanceFactoryContext instance, ExtensionContext context) {
-        Class<?> type = instance.getTestClass();
-        if (!needsFreshNode(type)) {
+        Class<?> type = context.getRequiredTestClass();
+        UittoTest test = annotationOf(type);
+        if (test == null || !test.freshNode()) {
             return;
         } else if (context.getTestInstanceLifecycle().equals(Optional.of(TestInstance.Lifecycle.PER_CLASS))) {
             throw new IllegalStateException(type.getName()
                     + " has freshNode = true, which needs an instance for each test. Remove Lifecycle.PER_CLASS.");
         }
-        // An enclosing instance may already have the beans of the new context.
+        // Spring gives the enclosing instances the beans of the innermost class, so only the first of them may discard
+        // these.
         if (instance.getOuterInstance()
-                .filter(outer -> needsFreshNode(outer.getClass())
-                        && configurationOf(outer.getClass()).equals(configurationOf(type)))
+                .map(outer -> annotationOf(outer.getClass()))
                 .isEmpty()) {
             BootstrapUtils.resolveTestContextBootstrapper(type)
                     .buildTestContext()
@@ -35,12 +41,7 @@ final class FreshNodeExtension implements TestInstancePreConstructCallback {
         }
     }
 
-    private static boolean needsFreshNode(Class<?> type) {
-        UittoTest test = TestContextAnnotationUtils.findMergedAnnotation(type, UittoTest.class);
-        return test != null && test.freshNode();
-    }
-
-    private static MergedContextConfiguration configurationOf(Class<?> type) {
-        return BootstrapUtils.resolveTestContextBootstrapper(type).buildMergedContextConfiguration();
+    private static @Nullable UittoTest annotationOf(Class<?> type) {
+        return TestContextAnnotationUtils.findMergedAnnotation(type, UittoTest.class);
     }
 }

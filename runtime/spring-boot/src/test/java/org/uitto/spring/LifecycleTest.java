@@ -117,8 +117,8 @@ class LifecycleTest {
             worker = context.getBean(Worker.class);
             worker.system.complete(context.getBean(ActorSystem.class));
 
-            assertEquals(
-                    "[shared-main, total]", context.getBean(Raft.class).groups().toString());
+            await().untilAsserted(() -> assertEquals(
+                    "[shared-main, total]", context.getBean(Raft.class).groups().toString()));
             assertEquals(
                     List.of(),
                     Stream.of("uittoMetrics", "uittoTracing", ProblemResponses.class.getName())

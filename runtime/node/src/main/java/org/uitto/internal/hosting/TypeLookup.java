@@ -91,7 +91,8 @@ public final class TypeLookup {
         return isUnknown
                 ? Optional.of("No node has initialized the entity type "
                         + type.value().substring(SliceOwners.firstGroupOf("").length())
-                        + ". Check its name, and call ClusterSharding.init for it on the nodes " + asked)
+                        + ". Check its name, and call ClusterSharding.init for it on the nodes " + asked
+                        + ". \"uitto status\" lists their types")
                 : Optional.empty();
     }
 

@@ -1,6 +1,7 @@
 package org.uitto.entity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -32,6 +33,7 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.OldVersions;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.SnapshotOutcome;
 
 /** Entities whose classes have no ids, or give them up. */
@@ -103,7 +105,15 @@ class ClassNamesClusterTest {
             restart(updated, GIVEN_UP);
             for (String node : nodes) {
                 assertEquals(++count, buy(node, updated + node));
-                assertEquals(2, buy(node, "second"), "A repeat of the key");
+                if (nodes.indexOf(node) > nodes.indexOf(updated)) {
+                    assertEquals(2, buy(node, "second"), "A repeat of the key");
+                } else { // The key has only a hash, which includes the ids. The next count shows that this has no
+                    // effect.
+                    assertInstanceOf(
+                            ReplicationException.IdempotencyKeyReused.class,
+                            assertThrows(CompletionException.class, () -> buy(node, "second"))
+                                    .getCause());
+                }
             }
         }
 

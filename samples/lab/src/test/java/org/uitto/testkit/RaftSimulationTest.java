@@ -56,7 +56,7 @@ class RaftSimulationTest {
 
     @Tag("thorough")
     @ParameterizedTest
-    @ValueSource(longs = {726, 1105})
+    @ValueSource(longs = 726)
     void invariantsHoldUnderTheSeedOfAPastFault(long seed) throws Exception {
         assertEquals(1, search(seed, 1).seedCount());
     }

@@ -256,6 +256,12 @@ final class NodeFixture implements AutoCloseable {
                 GROUP, startOf(message.from(), 1), "", message, SenderGroupAndVersion.declaring(Optional.of(group))));
     }
 
+    /** Returns the next notice of this type to the state machine, and skips all others. */
+    <T extends StateMachineNotification> T awaitNotice(Class<T> type) {
+        StateMachineNotification notice = stateMachine.receiveMessage(TIMEOUT);
+        return type.isInstance(notice) ? type.cast(notice) : awaitNotice(type);
+    }
+
     /** Returns the node's status after it has handled all earlier messages. */
     GroupStatus status() {
         TestProbe<GroupStatus> asker = kit.createTestProbe();

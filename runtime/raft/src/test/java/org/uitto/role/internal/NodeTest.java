@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,7 +41,11 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.Member;
 import org.uitto.log.Payloads;
 import org.uitto.log.SnapshotInfo;
+import org.uitto.log.StoredSnapshot;
 import org.uitto.log.TermAndVote;
+import org.uitto.log.store.SnapshotBytes;
+import org.uitto.log.store.SnapshotDraft;
+import org.uitto.log.store.SnapshotNotice;
 import org.uitto.log.store.SnapshotTransfer;
 import org.uitto.role.DiskStatus;
 import org.uitto.role.GroupStatus;
@@ -50,12 +55,15 @@ import org.uitto.role.internal.NodeFixture.Sent;
 import org.uitto.role.internal.RaftInput.ConfirmReads;
 import org.uitto.role.internal.RaftInput.PeerCrashed;
 import org.uitto.role.internal.RaftInput.Propose;
+import org.uitto.role.internal.RaftInput.SnapshotTaken;
 import org.uitto.role.internal.RaftInput.StateMachineFailed;
 import org.uitto.role.internal.StateMachineNotification.Committed;
 import org.uitto.role.internal.StateMachineNotification.LeaderChanged;
 import org.uitto.role.internal.StateMachineNotification.LeadershipGained;
 import org.uitto.role.internal.StateMachineNotification.ParticipationEnded;
 import org.uitto.role.internal.StateMachineNotification.ReadsReady;
+import org.uitto.role.internal.StateMachineNotification.SnapshotEnded;
+import org.uitto.role.internal.StateMachineNotification.StateReplaced;
 
 /**
  * Tests what the role behaviors add to the rules: persisting before sending, dropping stale messages, and halting on
@@ -143,6 +151,30 @@ class NodeTest {
             fixture.node().tell(new RaftInput.ReplaceState(snapshot, B));
 
             fixture.transfers.expectMessage(TIMEOUT, Map.entry(B, new SnapshotTransfer.FetchChunk(A, snapshot, 0)));
+        }
+    }
+
+    /** The state machine has started that snapshot before the older one of a peer has replaced its state. */
+    @Test
+    void discardsASnapshotOfAStateThatWasReplaced(@TempDir Path folder) {
+        try (NodeFixture fixture = NodeFixture.withSnapshotsIn(folder, A, B, C)
+                .withStored()
+                .start()
+                .recovered()) {
+            fixture.receive(1, new AppendEntries(1, B, LogPosition.ZERO, List.of(entry(1, 1), entry(1, 2)), 2));
+            fixture.awaitCommitted(2);
+            ByteString state = ByteString.fromString("state");
+            var theirs = SnapshotInfo.of(new LogPosition(1, 1), Configuration.of(List.of(A, B, C)), state.toArray());
+            fixture.node().tell(new RaftInput.ReplaceState(theirs, B));
+            fixture.transfers.expectMessage(TIMEOUT, Map.entry(B, new SnapshotTransfer.FetchChunk(A, theirs, 0)));
+            var fetched = new SnapshotNotice.Fetched(new StoredSnapshot(theirs, 0, 64), new SnapshotBytes.Held(state));
+            fixture.node().tell(new RaftInput.SnapshotChanged(fetched));
+            assertEquals(1, fixture.awaitNotice(StateReplaced.class).restored().generation());
+
+            fixture.node().tell(new SnapshotTaken(2, SnapshotDraft.of(state), 0));
+            assertEquals(
+                    Optional.of("a newer snapshot arrived from the leader meanwhile"),
+                    fixture.awaitNotice(SnapshotEnded.class).trouble());
         }
     }
 

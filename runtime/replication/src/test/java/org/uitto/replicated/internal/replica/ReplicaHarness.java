@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -46,6 +47,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetLeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
+import org.uitto.replicated.internal.release.ReleaseChecks;
 import org.uitto.replicated.internal.session.CommandEntry;
 import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.session.SessionEntry;
@@ -358,5 +360,10 @@ public final class ReplicaHarness implements AutoCloseable {
     /** Starts a snapshot whatever the size of the log, as the end of a migration does. */
     void forceSnapshot() {
         replica.tell(new ReplicaInput.RunTask(() -> started.join().snapshots.takeSoon()));
+    }
+
+    /** Runs {@code task} on the replica's thread, after all earlier notices. */
+    public void withReleaseChecks(Consumer<ReleaseChecks<?>> task) {
+        replica.tell(new ReplicaInput.RunTask(() -> task.accept(started.join().release)));
     }
 }

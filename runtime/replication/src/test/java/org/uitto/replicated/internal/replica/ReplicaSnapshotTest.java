@@ -223,6 +223,23 @@ class ReplicaSnapshotTest {
         assertEquals(10, status().appliedIndex());
     }
 
+    /** The Raft layer discards the snapshots of a state that it has replaced. */
+    @Test
+    void aSnapshotNamesTheGenerationOfItsState() throws Exception {
+        Output noSessions = new Output(16, -1);
+        new Sessions().write(noSessions);
+        SnapshotBytes theirs = harness.snapshotOf(noSessions.toBytes(), new Words.Memory(List.of("x")));
+        harness.committed(harness.entryOf(1, "mine"));
+        assertEquals(0, taken().generation());
+        harness.notices.tell(new SnapshotEnded(Optional.empty()));
+
+        harness.notices.tell(new SnapshotRestored(new LogPosition(1, 9), theirs, 1));
+        harness.committed(new EntryBatch(
+                new LogPosition(2, 10), harness.entryOf(2, "after").payloads()));
+
+        assertEquals(1, taken().generation());
+    }
+
     /** Release 0.1 writes such a snapshot when it follows a leader that has recorded the schemas of its events. */
     @Test
     void appliesEventsAfterASnapshotWithoutSchemas() throws Exception {

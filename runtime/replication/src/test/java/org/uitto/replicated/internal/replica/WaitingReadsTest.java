@@ -8,6 +8,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,7 @@ import org.uitto.replicated.internal.protocol.CommandTraceContexts;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
+import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
 import org.uitto.replicated.internal.protocol.ProxyInput.ReadResults;
 import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
@@ -38,8 +40,14 @@ class WaitingReadsTest {
     }
 
     /** Returns the error code with which a replica that has these parts postpones a read. */
-    @SuppressWarnings("unchecked")
     private ErrorCode postponedWith(@Nullable Object parts) {
+        return failureOf(parts, false, WaitingReads::postpone).code();
+    }
+
+    /** Passes a read to a replica whose command handler throws. */
+    @SuppressWarnings("unchecked")
+    private Failed failureOf(
+            @Nullable Object parts, boolean redirectsFailures, BiConsumer<WaitingReads<?, ?, ?>, ReadBatch> receiver) {
         var machine = (StateMachine<Object, Object, Object>) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {StateMachine.class},
@@ -49,18 +57,22 @@ class WaitingReadsTest {
         var settings = new ReplicaSettings(10, 1 << 20, 1_000, 1_000, 1 << 20, Duration.ofHours(1), 10);
         var limits = new EventAndReplySizeLimits(settings, LargeMessages.get(kit.system()));
 
-        new WaitingReads<>(
-                        applied,
-                        (_, _) -> fail(),
-                        applied.codec(),
-                        settings,
-                        limits,
-                        () -> 0,
-                        () -> {},
-                        Runnable::run,
-                        _ -> Optional.empty(),
-                        () -> false)
-                .postpone(new ReadBatch(
+        var reads = new WaitingReads<>(
+                applied,
+                (_, _) -> {
+                    throw new IllegalStateException("unreadable");
+                },
+                applied.codec(),
+                settings,
+                limits,
+                () -> 0,
+                () -> {},
+                Runnable::run,
+                _ -> Optional.empty(),
+                () -> redirectsFailures);
+        receiver.accept(
+                reads,
+                new ReadBatch(
                         proxy.ref(),
                         1,
                         1,
@@ -69,7 +81,7 @@ class WaitingReadsTest {
                         false,
                         true));
 
-        return ((Failed) proxy.expectMessageClass(ReadResults.class).results().getFirst()).code();
+        return (Failed) proxy.expectMessageClass(ReadResults.class).results().getFirst();
     }
 
     /** The read of a shared type may be for an entity, so it must not fail as a missing view. */
@@ -80,5 +92,17 @@ class WaitingReadsTest {
 
         assertEquals(ErrorCode.PART_STARTING, postponedWith(parts));
         assertEquals(ErrorCode.READ_DELAYED, postponedWith(null));
+    }
+
+    /** The leader may run a release that can read what a canary cannot. */
+    @Test
+    void aFailedReadGoesToTheLeaderOnlyIfThatMayServeIt() {
+        assertEquals(
+                Failure.NOT_LEADER,
+                failureOf(null, true, (reads, batch) -> reads.add(batch, false)).failure());
+        assertEquals(
+                Failure.REJECTED,
+                failureOf(null, false, (reads, batch) -> reads.add(batch, false))
+                        .failure());
     }
 }

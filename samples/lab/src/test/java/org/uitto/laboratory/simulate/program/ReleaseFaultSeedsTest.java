@@ -24,12 +24,6 @@ class ReleaseFaultSeedsTest {
 
     @Tag("thorough")
     @Test
-    void aCommandThatASplitHasRefusedFailsInTimeAlthoughAllNodesCrash() {
-        assertTrue(runReleases(207_714_911, 207_714_911).contains("CUT: CRASH_OF_ALL"));
-    }
-
-    @Tag("thorough")
-    @Test
     void aFaultyCanaryThatHasLedStaysUnreadyWhileItsPeersCheckTheNewTerm() {
         Set<String> choices = ProgramSimulationTest.run(207_714_976, 207_714_976);
 

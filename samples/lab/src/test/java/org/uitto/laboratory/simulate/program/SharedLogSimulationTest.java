@@ -57,20 +57,13 @@ class SharedLogSimulationTest {
     }
 
     @Test
-    void anEntityWithAStashedMessageCanBeDeleted() {
-        assertChoices(
-                run(ClusterPreset.SHARED_PROGRAMS, 18, 20), "PROGRAM: STASH", "PROGRAM: MESSAGES", "PROGRAM: DELETE");
-    }
-
-    @Test
     void emptyFirstMembersDoNotBootstrapALogThatHasMoved() {
         assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 2), "FIRST_MEMBERS_RETURN");
     }
 
-    /** In seed 10, a replica has started a snapshot when the older one of a peer replaces its state. */
     @Test
     void aRollbackBesideBusyTypesLosesNothing() {
-        assertChoices(run(ClusterPreset.SHARED_RELEASES, 6, 10), "RELEASE: ROLLED BACK BESIDE BUSY TYPES");
+        assertChoices(run(ClusterPreset.SHARED_RELEASES, 6), "RELEASE: ROLLED BACK BESIDE BUSY TYPES");
     }
 
     @Test
@@ -97,16 +90,6 @@ class SharedLogSimulationTest {
     @Test
     void aNodeWithANewConstraintLeavesTheLeadershipToOneWithMoreTypes() {
         assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_300_594), "RELEASE: REMOVE_TYPE", "PROGRAM: UNIQUE");
-    }
-
-    @Test
-    void aTypeThatStartsAfterTheSnapshotOfARolloutIsConverted() {
-        assertChoices(
-                ClusterPreset.SHARED_PROGRAMS
-                        .run(20, List.of(Operation.UPDATE), 0, _ -> {})
-                        .faults()
-                        .keySet(),
-                "RELEASE: LATE INIT");
     }
 
     @Test

@@ -839,7 +839,8 @@ abstract class MoveScenarios {
 
         join(EntityErasure.of(system).erase(BOX, "anna", TIMEOUT));
 
-        assertRefused("before the erasure", submit(once, system, "anna", "once"));
+        assertInstanceOf(
+                ReplicationException.IdempotencyKeyReused.class, failureOf(submit(once, system, "anna", "once")));
         assertEquals(List.of(), items(system, BOX, "anna"));
     }
 

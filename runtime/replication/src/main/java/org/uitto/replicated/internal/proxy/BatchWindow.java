@@ -68,10 +68,11 @@ final class BatchWindow {
 
     /**
      * Records a request to acknowledge the commands up to {@code number}. If that has no result yet, the leader has paused
-     * the session there, and further batches would only wait behind it.
+     * the session there, and further batches would only wait behind it. A request at the end of a batch shows no pause,
+     * because the leader also sends it when the next batch has arrived first.
      */
     void onAcknowledgementRequested(long number) {
-        if (anyMatch(batch -> batch.peek(number).isPresent())) {
+        if (anyMatch(batch -> batch.peek(number).isPresent() && batch.peek(number + 1).isPresent())) {
             pausedAfter = number;
             hasBacklog = false;
         }

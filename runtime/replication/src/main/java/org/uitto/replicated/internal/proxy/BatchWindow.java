@@ -72,7 +72,8 @@ final class BatchWindow {
      * because the leader also sends it when the next batch has arrived first.
      */
     void onAcknowledgementRequested(long number) {
-        if (anyMatch(batch -> batch.peek(number).isPresent() && batch.peek(number + 1).isPresent())) {
+        if (anyMatch(batch ->
+                batch.peek(number).isPresent() && batch.peek(number + 1).isPresent())) {
             pausedAfter = number;
             hasBacklog = false;
         }

@@ -142,12 +142,12 @@ class CommandOrderTest {
         Words.Command slow = new Words.Act((effect, _) -> {
             harness.elapsedMillis.addAndGet(20);
             harness.replica.tell(new Acknowledgement(SESSION, 4, new BitSet()));
-            return effect.none();
+            return effect.persist(new Words.Said("slow"));
         });
 
         harness.sendLocal(harness.say("one"), slow, withdraw, harness.say("two"));
 
-        assertEquals(1, harness.proposed().payloads().count());
+        assertEquals(2, harness.proposed().payloads().count());
         assertEquals(1, harness.proposed().payloads().count());
         assertEquals(0, calls.get());
     }

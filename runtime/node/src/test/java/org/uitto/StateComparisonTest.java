@@ -41,7 +41,6 @@ import org.uitto.role.GroupStatus.Role;
 
 /** Tests a replica whose state diverges from the others', with Artery and real disks. */
 @Tag("thorough")
-@Tag("acceptance")
 class StateComparisonTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<String> NODES = List.of("a", "b", "c");

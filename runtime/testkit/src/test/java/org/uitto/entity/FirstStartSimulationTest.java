@@ -19,7 +19,6 @@ import org.uitto.testkit.internal.cluster.SimulatedCluster;
 /** The first start of a cluster, from empty disks to the first write. */
 @Tag(Seeds.TAG)
 @Tag("thorough")
-@Tag("acceptance")
 class FirstStartSimulationTest {
     private static final Duration START_TIME = Duration.ofSeconds(15);
 

@@ -52,7 +52,6 @@ import org.uitto.replicated.ReplicationException;
  * kept if the test fails.
  */
 @Tag("thorough")
-@Tag("acceptance")
 class TransactionProcessesTest {
     private static final List<String> NODES = List.of("a", "b", "c");
     private static final Duration TIMEOUT = Duration.ofMinutes(3);

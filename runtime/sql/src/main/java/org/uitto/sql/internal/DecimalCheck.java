@@ -27,6 +27,8 @@ final class DecimalCheck {
     /** The columns of a file that {@code *} omits. */
     private static final List<String> VIRTUAL_COLUMNS = List.of("filename", "file_index", "file_row_number");
 
+    private static final Set<String> INTERPOLATING = Set.of("median", "quantile_cont");
+
     private final DuckDb database;
     private final JsonNode syntax;
     private final Set<String> namedColumns;
@@ -70,6 +72,10 @@ final class DecimalCheck {
             return Optional.of(
                     "The recursive part of the query has more digits after the point than its first part, and"
                             + " DuckDB would round them. Cast the column in both parts, as in x::DECIMAL(38, 6).");
+        } else if (INTERPOLATING.contains(functionOf(node))
+                && !node.path("return_type").findParents("scale").isEmpty()) {
+            return Optional.of("DuckDB would round a median or a quantile that lies between two decimals. Use"
+                    + " quantile_disc(x, 0.5), which returns one of them, or cast them, as in median(x::DOUBLE).");
         } else if (type.equals("OPERATOR_CAST")) {
             List<JsonNode> from = node.at("/arguments/0").findParents("scale");
             List<JsonNode> to = node.path("return_type").findParents("scale");
@@ -84,6 +90,10 @@ final class DecimalCheck {
             }
         }
         return node.valueStream().flatMap(child -> roundingIn(child).stream()).findFirst();
+    }
+
+    private static String functionOf(JsonNode expression) {
+        return expression.at("/qname/path").valueStream().map(JsonNode::asText).reduce("", (_, last) -> last);
     }
 
     /** Returns whether an expression casts a decimal to a smaller scale, or to an integer. */

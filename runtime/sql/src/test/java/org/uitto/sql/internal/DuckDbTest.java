@@ -169,6 +169,17 @@ class DuckDbTest {
         assertEquals(List.of("inf"), column("select 1e400", LIMITS));
     }
 
+    @Test
+    void refusesAMedianThatWouldBeRounded() {
+        String from = " from (values (10.25), (0.00)) t(x)";
+        for (String median : List.of("median(x)", "quantile_cont(x, [0.5])", "median(x) over ()")) {
+            assertRefused("quantile_disc", "select " + median + from, LIMITS);
+        }
+        assertEquals(List.of("5.125"), column("select median(x::double)" + from, LIMITS));
+        assertEquals(List.of("0.00"), column("select quantile_disc(x, 0.5)" + from, LIMITS));
+        assertEquals(List.of("x"), column("summarize select x" + from, LIMITS));
+    }
+
     private String json(String query) {
         List<String> lines = new ArrayList<>();
         ResultPrinter printer = new ResultPrinter(ResultPrinter.Format.JSON, database.fieldsOf(query), lines::add);

@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.uitto.kryo.KryoSerializable;
-import org.uitto.replicated.internal.protocol.AlwaysAdmitted;
+import org.uitto.replicated.internal.machine.AlwaysAdmitted;
 
 /**
  * The commands of the replicated actor that hosts entities.
@@ -18,11 +18,13 @@ public interface EntityCommand<Command> extends KryoSerializable {
     record Delete<Command>(String entityId, ActorRef<Boolean> replyTo) implements EntityCommand<Command> {}
 
     /** Deletes an entity and erases its events; see {@code org.uitto.erasure}. The reply is false before protocol version 3. */
+    @AlwaysAdmitted
     record Erase<Command>(String entityId, ActorRef<Boolean> replyTo)
-            implements EntityCommand<Command>, AlwaysAdmitted {}
+            implements EntityCommand<Command> {}
 
     /** Requests the number of entities. */
-    record Count<Command>(ActorRef<Integer> replyTo) implements EntityCommand<Command>, AlwaysAdmitted {}
+    @AlwaysAdmitted
+    record Count<Command>(ActorRef<Integer> replyTo) implements EntityCommand<Command> {}
 
     /** Requests up to {@code limit} ids, starting after {@code after} or at the beginning. */
     record ListIds<Command>(Optional<String> after, int limit, ActorRef<EntityPage> replyTo)
@@ -34,8 +36,9 @@ public interface EntityCommand<Command> extends KryoSerializable {
      *
      * @param settles whether to set the number permanently first, if it is not set yet
      */
+    @AlwaysAdmitted
     record GetGroups<Command>(boolean settles, ActorRef<Integer> replyTo)
-            implements EntityCommand<Command>, AlwaysAdmitted {}
+            implements EntityCommand<Command> {}
 
     /**
      * Imports events into an entity; see {@code org.uitto.entity.importing}. The entity accepts them only if it has
@@ -46,6 +49,7 @@ public interface EntityCommand<Command> extends KryoSerializable {
      * @param events empty to query the import offset
      * @param isLast whether this is the last batch, which starts the entity's timers
      */
+    @AlwaysAdmitted
     record Import<Command>(
             String entityId,
             String source,
@@ -53,7 +57,7 @@ public interface EntityCommand<Command> extends KryoSerializable {
             List<OldEvent> events,
             boolean isLast,
             ActorRef<ImportAnswer> replyTo)
-            implements EntityCommand<Command>, AlwaysAdmitted {
+            implements EntityCommand<Command> {
         /** Validates the id and copies the list. */
         public Import {
             ShardingEnvelope.checkId(entityId);
@@ -62,8 +66,9 @@ public interface EntityCommand<Command> extends KryoSerializable {
     }
 
     /** Deletes an entity and its import offset. */
+    @AlwaysAdmitted
     record ForgetImport<Command>(String entityId, ActorRef<ImportAnswer> replyTo)
-            implements EntityCommand<Command>, AlwaysAdmitted {
+            implements EntityCommand<Command> {
         /** Validates the id. */
         public ForgetImport {
             ShardingEnvelope.checkId(entityId);

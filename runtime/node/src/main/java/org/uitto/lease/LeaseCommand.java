@@ -4,10 +4,11 @@ import java.time.Duration;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.kryo.KryoSerializable;
-import org.uitto.replicated.internal.protocol.AlwaysAdmitted;
+import org.uitto.replicated.internal.machine.AlwaysAdmitted;
 
 /** The commands that lease keepers send to the registry. */
-sealed interface LeaseCommand extends KryoSerializable, AlwaysAdmitted {
+@AlwaysAdmitted
+sealed interface LeaseCommand extends KryoSerializable {
     /** Returns the name of the lease. */
     String lease();
 

@@ -93,7 +93,7 @@ final class RemoteReplicas implements ReplicaLocator {
                 .remoting()
                 .refusal()
                 .or(() -> lookup.flatMap(types ->
-                        types.whyWaiting(group).or(() -> types.whyUnknown(group).map(reason -> reason + report))))
+                        types.whyWaiting(group).or(() -> types.whyUnknown(group.value()).map(reason -> reason + report))))
                 .map(reason -> ". " + reason)
                 .orElse(report);
     }

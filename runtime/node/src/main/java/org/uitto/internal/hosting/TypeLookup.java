@@ -82,7 +82,8 @@ public final class TypeLookup {
     }
 
     /** Returns that no node has a type, if all of them have reported that in the last {@link #refresh}. */
-    public Optional<String> whyUnknown(GroupId type) {
+    public Optional<String> whyUnknown(String group) {
+        GroupId type = new GroupId(group);
         List<String> asked = List.copyOf(contacts.apply(type));
         boolean isUnknown = mayBePart(type)
                 && whyWaiting(type).isEmpty()

@@ -9,10 +9,11 @@ import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityPage;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoSerializable;
-import org.uitto.replicated.internal.protocol.AlwaysAdmitted;
+import org.uitto.replicated.internal.machine.AlwaysAdmitted;
 
 /** The requests of rebuilds, repairs, inspections and exports. One that needs the event history is repeated until its reply is no longer pending. */
-public sealed interface RebuildCommand<Command> extends EntityCommand<Command>, AlwaysAdmitted {
+@AlwaysAdmitted
+public sealed interface RebuildCommand<Command> extends EntityCommand<Command> {
     /** Requests the next ids from {@code slice} on, after {@code after} in that slice. */
     record ListEntities<Command>(int slice, Optional<String> after, ActorRef<Listing> replyTo)
             implements RebuildCommand<Command> {}

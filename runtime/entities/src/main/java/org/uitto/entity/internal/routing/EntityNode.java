@@ -27,7 +27,6 @@ import org.uitto.entity.Split;
 import org.uitto.internal.admin.SplitChecks;
 import org.uitto.internal.types.HostedType;
 import org.uitto.internal.types.SharedLogSearch;
-import org.uitto.log.GroupId;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.internal.events.EventPageSource;
 import org.uitto.replicated.internal.protocol.ProxyInput.GetLocalToken;
@@ -66,7 +65,7 @@ public class EntityNode {
 
     /** Returns that no node has initialized a type, if a request for it has been waiting and has found that. */
     public Optional<String> whyUnknown(EntityTypeKey<?> key) {
-        return operations().types().whyUnknown(new GroupId(key.group()));
+        return operations().types().whyUnknown(key.group());
     }
 
     public long nanoTime() {

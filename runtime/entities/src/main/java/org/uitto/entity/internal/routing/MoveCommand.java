@@ -4,11 +4,12 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.entity.EntityCommand;
 import org.uitto.kryo.KryoSerializable;
-import org.uitto.replicated.internal.protocol.AlwaysAdmitted;
+import org.uitto.replicated.internal.machine.AlwaysAdmitted;
 
 /** The commands that copy the entities of a move. All need protocol version 7, and are idempotent. */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
-public sealed interface MoveCommand<Command> extends EntityCommand<Command>, AlwaysAdmitted {
+@AlwaysAdmitted
+public sealed interface MoveCommand<Command> extends EntityCommand<Command> {
     /** Requests the size of the group that has all entities. Only as a read. */
     record Measure<Command>(ActorRef<Size> replyTo) implements MoveCommand<Command> {}
 

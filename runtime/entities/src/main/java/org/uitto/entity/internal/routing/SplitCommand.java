@@ -7,10 +7,11 @@ import org.uitto.entity.EntityPage;
 import org.uitto.entity.GroupLayout;
 import org.uitto.entity.Split;
 import org.uitto.kryo.KryoSerializable;
-import org.uitto.replicated.internal.protocol.AlwaysAdmitted;
+import org.uitto.replicated.internal.machine.AlwaysAdmitted;
 
 /** The commands that carry out a split, or query a type that has splits. All need protocol version 3, and are idempotent. */
-public sealed interface SplitCommand<Command> extends EntityCommand<Command>, AlwaysAdmitted {
+@AlwaysAdmitted
+public sealed interface SplitCommand<Command> extends EntityCommand<Command> {
     /** Requests the layout from the first group. */
     record GetLayout<Command>(ActorRef<GroupLayout> replyTo) implements SplitCommand<Command> {}
 

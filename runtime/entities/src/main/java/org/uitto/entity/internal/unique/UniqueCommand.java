@@ -9,7 +9,7 @@ import org.uitto.entity.internal.rebuild.RebuildCommand;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.internal.effect.Decision;
-import org.uitto.replicated.internal.protocol.AlwaysAdmitted;
+import org.uitto.replicated.internal.machine.AlwaysAdmitted;
 
 /** The requests that concern unique constraints; protocol version 6. */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
@@ -27,8 +27,9 @@ public interface UniqueCommand<Command> extends EntityCommand<Command> {
     record Owner(String entityId, String delay) implements KryoSerializable {}
 
     /** Asks the leader whether the group has a constraint, in this version or a higher one. */
+    @AlwaysAdmitted
     record GetEnforcement<Command>(String name, int version, ActorRef<Enforcement> replyTo)
-            implements UniqueCommand<Command>, AlwaysAdmitted {}
+            implements UniqueCommand<Command> {}
 
     /**
      * The reply to {@link GetEnforcement}.
@@ -39,8 +40,9 @@ public interface UniqueCommand<Command> extends EntityCommand<Command> {
     record Enforcement(String problem, boolean needsOtherLeader) implements KryoSerializable {}
 
     /** Reads the keys of the next rows of {@link UniqueRows#CONFLICTS}, starting at {@code from}. */
+    @AlwaysAdmitted
     record Inspect<Command>(byte[] from, String token, ActorRef<Listing> replyTo)
-            implements UniqueCommand<Command>, AlwaysAdmitted {
+            implements UniqueCommand<Command> {
         /** Omits the token. */
         @Override
         public String toString() {
@@ -53,8 +55,9 @@ public interface UniqueCommand<Command> extends EntityCommand<Command> {
             implements RebuildCommand.Response {}
 
     /** Lets a leader that does not declare a constraint remove it. */
+    @AlwaysAdmitted
     record AllowRemoval<Command>(String name, String token, ActorRef<RebuildCommand.Reply> replyTo)
-            implements UniqueCommand<Command>, AlwaysAdmitted {
+            implements UniqueCommand<Command> {
         /** Omits the token. */
         @Override
         public String toString() {

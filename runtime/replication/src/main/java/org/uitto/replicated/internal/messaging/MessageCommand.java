@@ -9,10 +9,11 @@ import org.uitto.replicated.MessageStatus;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.Route;
 import org.uitto.replicated.internal.machine.Slices;
-import org.uitto.replicated.internal.protocol.AlwaysAdmitted;
+import org.uitto.replicated.internal.machine.AlwaysAdmitted;
 
 /** The requests that every group of protocol version 4 serves for durable messages. */
-public sealed interface MessageCommand extends KryoSerializable, AlwaysAdmitted, EntityAddressing.Addressed {
+@AlwaysAdmitted
+public sealed interface MessageCommand extends KryoSerializable, EntityAddressing.Addressed {
     /**
      * Offers the oldest unacknowledged messages from the slices {@code from} of {@code sender} to the slices {@code to}, in order and
      * without omissions. An empty batch is a <em>probe</em>.

@@ -8,7 +8,7 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.replicated.internal.protocol.AlwaysAdmitted;
+import org.uitto.replicated.internal.machine.AlwaysAdmitted;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 
 /**
@@ -93,7 +93,7 @@ final class AdmissionControl {
     /** A tell has no caller that could repeat it, and a stream limits its own commands. */
     private static boolean isRefusable(PendingCommand request) {
         return request.replyHandler().replyTo().filter(ReplyTargets::isLocalAsk).isPresent()
-                && !AlwaysAdmitted.appliesTo(request.command());
+                && !AlwaysAdmitted.Check.appliesTo(request.command());
     }
 
     private void refuse(PendingCommand request, String reason) {

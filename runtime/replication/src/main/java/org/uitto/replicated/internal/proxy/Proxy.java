@@ -22,7 +22,7 @@ import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.codec.LocalCopies;
 import org.uitto.replicated.internal.codec.ValueCodec;
-import org.uitto.replicated.internal.protocol.AlwaysAdmitted;
+import org.uitto.replicated.internal.machine.AlwaysAdmitted;
 import org.uitto.replicated.internal.protocol.OverloadCounters;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResults;
@@ -286,7 +286,7 @@ public final class Proxy extends AbstractBehavior<Object> {
 
     private boolean checkCapacity(Object command, ReplyHandler replyHandler) {
         int held = commands.waitingCount() + reads.waitingCount();
-        if (held < settings.maxWaitingCommands() || AlwaysAdmitted.appliesTo(command)) {
+        if (held < settings.maxWaitingCommands() || AlwaysAdmitted.Check.appliesTo(command)) {
             return true;
         }
         countOverload();

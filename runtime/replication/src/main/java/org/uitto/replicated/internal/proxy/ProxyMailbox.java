@@ -18,7 +18,7 @@ import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.part.TransactionScope;
-import org.uitto.replicated.internal.protocol.AlwaysAdmitted;
+import org.uitto.replicated.internal.machine.AlwaysAdmitted;
 import org.uitto.replicated.internal.protocol.DeadlockDetector;
 import org.uitto.replicated.internal.protocol.OverloadCounters;
 import org.uitto.replicated.internal.protocol.ProxyInput;
@@ -132,7 +132,7 @@ public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<Mes
             }
             Optional<Call> call =
                     traceStarter.begin(ReplyTargets.unwrap(command(message)), message instanceof ReadOnlyRequest);
-            if (commands.get() >= capacity && !AlwaysAdmitted.appliesTo(command(message))) {
+            if (commands.get() >= capacity && !AlwaysAdmitted.Check.appliesTo(command(message))) {
                 overloaded.run();
                 ReplicationException reason = new ReplicationException.Overloaded(
                         receiver.path().name() + " is overloaded: its mailbox holds " + capacity + " commands ("

@@ -3,10 +3,11 @@ package org.uitto.replicated.internal.shared;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.kryo.KryoSerializable;
-import org.uitto.replicated.internal.protocol.AlwaysAdmitted;
+import org.uitto.replicated.internal.machine.AlwaysAdmitted;
 
 /** The commands of a shared log itself, with their reply and their event. They need protocol version 7. */
-public sealed interface LogCommand extends AlwaysAdmitted {
+@AlwaysAdmitted
+public sealed interface LogCommand {
     /** Adds those of the parts that the log lacks, and that its leader runs. The sender has checked that no other group has their data. */
     record AddParts(List<String> parts, ActorRef<PartNames> replyTo) implements LogCommand, KryoSerializable {}
 

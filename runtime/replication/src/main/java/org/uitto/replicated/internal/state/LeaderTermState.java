@@ -28,7 +28,7 @@ import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.memory.GroupMemoryLimit;
 import org.uitto.replicated.internal.part.InPart;
-import org.uitto.replicated.internal.protocol.AlwaysAdmitted;
+import org.uitto.replicated.internal.machine.AlwaysAdmitted;
 import org.uitto.replicated.internal.protocol.ProxyAddress;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
@@ -409,7 +409,7 @@ public final class LeaderTermState<Command, Event, State> {
                 proposer.markRepeated(origin, entityId);
             }
             origin.handling().ended("repeated");
-        } else if (isOverloaded() && !AlwaysAdmitted.appliesTo(command)) {
+        } else if (isOverloaded() && !AlwaysAdmitted.Check.appliesTo(command)) {
             fail(origin, Failure.OVERLOADED, overloadMessage());
             return true; // Later commands wait until the proxy has retried it or given it up.
         } else if (fenced != null) {

@@ -9,7 +9,7 @@ touch "$work/log" "$work/results"
 
 status=0
 notes=()
-limit=${UITTO_STEP_LIMIT:-30m} # For one run of Maven, in the form of timeout(1); 0 for none.
+limit=${UITTO_STEP_LIMIT:-40m} # For one run of Maven, in the form of timeout(1); 0 for none.
 
 install_build_tools
 install_programs

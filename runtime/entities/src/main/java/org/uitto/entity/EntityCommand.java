@@ -19,8 +19,7 @@ public interface EntityCommand<Command> extends KryoSerializable {
 
     /** Deletes an entity and erases its events; see {@code org.uitto.erasure}. The reply is false before protocol version 3. */
     @AlwaysAdmitted
-    record Erase<Command>(String entityId, ActorRef<Boolean> replyTo)
-            implements EntityCommand<Command> {}
+    record Erase<Command>(String entityId, ActorRef<Boolean> replyTo) implements EntityCommand<Command> {}
 
     /** Requests the number of entities. */
     @AlwaysAdmitted
@@ -37,8 +36,7 @@ public interface EntityCommand<Command> extends KryoSerializable {
      * @param settles whether to set the number permanently first, if it is not set yet
      */
     @AlwaysAdmitted
-    record GetGroups<Command>(boolean settles, ActorRef<Integer> replyTo)
-            implements EntityCommand<Command> {}
+    record GetGroups<Command>(boolean settles, ActorRef<Integer> replyTo) implements EntityCommand<Command> {}
 
     /**
      * Imports events into an entity; see {@code org.uitto.entity.importing}. The entity accepts them only if it has
@@ -67,8 +65,7 @@ public interface EntityCommand<Command> extends KryoSerializable {
 
     /** Deletes an entity and its import offset. */
     @AlwaysAdmitted
-    record ForgetImport<Command>(String entityId, ActorRef<ImportAnswer> replyTo)
-            implements EntityCommand<Command> {
+    record ForgetImport<Command>(String entityId, ActorRef<ImportAnswer> replyTo) implements EntityCommand<Command> {
         /** Validates the id. */
         public ForgetImport {
             ShardingEnvelope.checkId(entityId);

@@ -87,19 +87,16 @@ class StoredVersionsClusterTest {
 
         @Override
         public CommandHandler<Command, Object, String> commandHandler() {
-            return (state, command) -> {
-                if (command instanceof Open open) {
-                    return Effect().persist("open").thenUnstashAll().thenReply(open.replyTo(), after -> after);
-                } else if (command instanceof Forward forward) {
-                    return Effect()
+            return (state, command) -> switch (command) {
+                case Open open -> Effect().persist("open").thenUnstashAll().thenReply(open.replyTo(), after -> after);
+                case Forward forward ->
+                    Effect()
                             .persist(forward.job())
                             .thenSend(KEY, "hall", forward.job())
                             .thenSend(Job.class, "absent", forward.job())
                             .thenReply(forward.replyTo(), _ -> forward.job());
-                } else if (command instanceof Show show) {
-                    return Effect().reply(show.replyTo(), state);
-                }
-                return state.isEmpty() ? Effect().stash() : Effect().persist(((Job) command).name());
+                case Show show -> Effect().reply(show.replyTo(), state);
+                default -> state.isEmpty() ? Effect().stash() : Effect().persist(((Job) command).name());
             };
         }
 

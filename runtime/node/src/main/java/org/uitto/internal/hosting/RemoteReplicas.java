@@ -92,8 +92,8 @@ final class RemoteReplicas implements ReplicaLocator {
         return environment
                 .remoting()
                 .refusal()
-                .or(() -> lookup.flatMap(types ->
-                        types.whyWaiting(group).or(() -> types.whyUnknown(group.value()).map(reason -> reason + report))))
+                .or(() -> lookup.flatMap(types -> types.whyWaiting(group)
+                        .or(() -> types.whyUnknown(group.value()).map(reason -> reason + report))))
                 .map(reason -> ". " + reason)
                 .orElse(report);
     }

@@ -41,8 +41,7 @@ public interface UniqueCommand<Command> extends EntityCommand<Command> {
 
     /** Reads the keys of the next rows of {@link UniqueRows#CONFLICTS}, starting at {@code from}. */
     @AlwaysAdmitted
-    record Inspect<Command>(byte[] from, String token, ActorRef<Listing> replyTo)
-            implements UniqueCommand<Command> {
+    record Inspect<Command>(byte[] from, String token, ActorRef<Listing> replyTo) implements UniqueCommand<Command> {
         /** Omits the token. */
         @Override
         public String toString() {

@@ -6,10 +6,10 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.MessageStatus;
+import org.uitto.replicated.internal.machine.AlwaysAdmitted;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.Route;
 import org.uitto.replicated.internal.machine.Slices;
-import org.uitto.replicated.internal.machine.AlwaysAdmitted;
 
 /** The requests that every group of protocol version 4 serves for durable messages. */
 @AlwaysAdmitted

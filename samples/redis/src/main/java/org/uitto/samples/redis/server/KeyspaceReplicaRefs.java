@@ -125,7 +125,7 @@ final class KeyspaceReplicaRefs {
                         Consistency.linearizable(),
                         replyTo -> new ReplicatedRedis.Execute("", List.of(), replyTo),
                         REQUEST_TIMEOUT);
-        CompletionStage<?> unused = CompletionStageConverter.direct(read).whenComplete((_, _) -> server.execute(task));
+        var _ = CompletionStageConverter.direct(read).whenComplete((_, _) -> server.execute(task));
     }
 
     @SuppressWarnings("ReferenceEquality") // Each ask has its own list.

@@ -60,7 +60,7 @@ public final class RedisNode extends AbstractBehavior<Object> {
         Adapter.toClassic(system)
                 .eventStream()
                 .subscribe(Adapter.toClassic(node), RoleChanged.class); // Subscribe before the first role change.
-        CompletableFuture<?> unused = server.start()
+        var _ = server.start()
                 .whenComplete((_, failure) -> node.tell(
                         failure == null
                                 ? new QueryGroupCount()

@@ -7,7 +7,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.uitto.samples.redis.commands.SubscriberCounts;
@@ -90,8 +89,7 @@ final class SubscriptionReporter {
             bytes += name.length() + Long.BYTES;
         }
         int covered = changed.isEmpty() ? waiting.size() : 0;
-        CompletionStage<?> unused =
-                server.store().run(command).whenComplete((reply, _) -> server.execute(() -> onReply(reply, covered)));
+        var _ = server.store().run(command).whenComplete((reply, _) -> server.execute(() -> onReply(reply, covered)));
     }
 
     /** @param reply null if the report may be lost, which the next one then reveals */

@@ -138,30 +138,19 @@ public final class CommandRunner {
     }
 
     private static void show(Reply reply, List<String> lines) {
-        if (reply instanceof Reply.Simple simple) {
-            lines.add(simple.text());
-        } else if (reply instanceof Reply.Error error) {
-            lines.add(error.text());
-        } else if (reply instanceof Reply.Number number) {
-            lines.add(Long.toString(number.value()));
-        } else if (reply instanceof Reply.Bulk bulk) {
-            lines.add(bulk.value().toString());
-        } else if (reply instanceof Reply.Null) {
-            lines.add("");
-        } else if (reply instanceof Reply.Real real) {
-            lines.add(Numbers.text(real.value()));
-        } else if (reply instanceof Reply.Verbatim verbatim) {
-            lines.add(verbatim.text());
-        } else if (reply instanceof Reply.Array array) {
-            array.elements().forEach(each -> show(each, lines));
-        } else if (reply instanceof Reply.Map map) {
-            map.elements().forEach(each -> show(each, lines));
-        } else if (reply instanceof Reply.Pairs pairs) {
-            pairs.elements().forEach(each -> show(each, lines));
-        } else if (reply instanceof Reply.Set set) {
-            set.elements().forEach(each -> show(each, lines));
-        } else {
-            throw new AssertionError("Never sent: " + reply);
+        switch (reply) {
+            case Reply.Simple simple -> lines.add(simple.text());
+            case Reply.Error error -> lines.add(error.text());
+            case Reply.Number number -> lines.add(Long.toString(number.value()));
+            case Reply.Bulk bulk -> lines.add(bulk.value().toString());
+            case Reply.Null _ -> lines.add("");
+            case Reply.Real real -> lines.add(Numbers.text(real.value()));
+            case Reply.Verbatim verbatim -> lines.add(verbatim.text());
+            case Reply.Array array -> array.elements().forEach(each -> show(each, lines));
+            case Reply.Map map -> map.elements().forEach(each -> show(each, lines));
+            case Reply.Pairs pairs -> pairs.elements().forEach(each -> show(each, lines));
+            case Reply.Set set -> set.elements().forEach(each -> show(each, lines));
+            default -> throw new AssertionError("Never sent: " + reply);
         }
     }
 

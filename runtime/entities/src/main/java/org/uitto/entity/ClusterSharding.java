@@ -217,9 +217,9 @@ public final class ClusterSharding implements Extension {
         routers = simulated;
     }
 
-    /** Returns a value for a command that no later change of {@code value} affects. An immutable one is not copied. */
+    /** Returns a record for a command that no later change of {@code value} affects. An immutable one is not copied, and one that would lose a transient field is rejected. */
     public <T> T copyOf(T value) {
-        return copies.copy(value);
+        return copies.copyOfRecord(value);
     }
 
     /**

@@ -283,7 +283,7 @@ final class Attempt implements Transaction {
 
     @Override
     public <T> Pending<Done> create(EntityTypeKey<RecordCommand<T>> type, String id, T value) {
-        T own = client.results.copy(Objects.requireNonNull(value, "The record to create is null"));
+        T own = client.results.copyOfRecord(Objects.requireNonNull(value, "The record to create is null"));
         Pending<Done> done = writes.add(type, id, new RecordCommand.Create<>(own, client.noReplyTo()), true);
         onWritten(type, id, Optional.of(own));
         return done;
@@ -317,7 +317,7 @@ final class Attempt implements Transaction {
         Optional<T> received = known.isWritten || completeVersions.contains(known.version)
                 ? Optional.empty()
                 : (Optional<T>) known.before;
-        T own = client.results.copy(value);
+        T own = client.results.copyOfRecord(value);
         writes.add(
                 type,
                 id,

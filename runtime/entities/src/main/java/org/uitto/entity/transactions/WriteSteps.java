@@ -72,7 +72,7 @@ final class WriteSteps implements Writes {
                 type,
                 id,
                 new RecordCommand.Create<>(
-                        client.results.copy(Objects.requireNonNull(value, "The record to create is null")),
+                        client.results.copyOfRecord(Objects.requireNonNull(value, "The record to create is null")),
                         client.noReplyTo()),
                 true);
     }

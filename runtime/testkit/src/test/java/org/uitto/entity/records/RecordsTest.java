@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,6 +34,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,6 +51,7 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Key;
 import org.uitto.entity.Unique;
 import org.uitto.entity.View;
+import org.uitto.entity.transactions.Transactions;
 import org.uitto.internal.testing.Waiting;
 import org.uitto.kryo.Formerly;
 import org.uitto.kryo.KryoSerializable;
@@ -82,6 +85,32 @@ class RecordsTest {
 
     @SuppressWarnings("ArrayRecordComponent") // Its copies must not be equal.
     record Blob(byte[] bytes, Map<Integer, String> labels) implements KryoSerializable {}
+
+    static final class Discount {
+        transient int percent;
+        transient @Nullable String label;
+
+        Discount(int percent) {
+            this.percent = percent;
+        }
+
+        String label() {
+            if (label == null) {
+                label = "discount";
+            }
+            return label;
+        }
+    }
+
+    static final class Rate {
+        final transient int percent;
+
+        Rate(int percent) {
+            this.percent = percent;
+        }
+    }
+
+    record Offer(List<Discount> discounts, Rate rate) implements KryoSerializable {}
 
     // Releases of one class, which share an id.
     record Account(int euros, long cents) implements KryoSerializable {}
@@ -138,6 +167,35 @@ class RecordsTest {
 
     private int pointsOf(String id) {
         return users.get(id).orElseThrow().points();
+    }
+
+    @Test
+    void refusesARecordThatWouldLoseATransientFieldButNotOneWithACache() {
+        EntityTypeKey<RecordCommand<Offer>> key = RecordBehavior.typeKey("Offer");
+        sharding.init(Entity.of(key, context -> new RecordBehavior<Offer>(context) {}));
+        BlockingRecords<Offer> offers = Records.of(system, key).blocking();
+        Discount cached = new Discount(0);
+        assertEquals("discount", cached.label());
+        assertTrue(offers.create("a", new Offer(List.of(cached), new Rate(0))));
+
+        for (Offer lossy :
+                List.of(new Offer(List.of(cached, new Discount(7)), new Rate(0)), new Offer(List.of(), new Rate(7)))) {
+            for (Executable write : List.<Executable>of(
+                    () -> offers.create("b", lossy),
+                    () -> offers.put("a", lossy),
+                    () -> offers.update("a", _ -> lossy),
+                    () -> Transactions.of(system).run(tx -> {
+                        tx.put(key, "a", lossy);
+                        return 0;
+                    }))) {
+                String message = assertThrows(Rejected.class, write).toString();
+                assertTrue(message.contains("percent"), message);
+            }
+        }
+        assertEquals(Set.of("a"), offers.all().keySet());
+        Offer stored = offers.get("a").orElseThrow();
+        assertEquals(0, stored.rate().percent + stored.discounts().getFirst().percent);
+        assertEquals(1, stored.discounts().size());
     }
 
     @Test

@@ -1,11 +1,17 @@
 package org.uitto.replicated.internal.idempotency;
 
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.SizeLimit;
+import org.uitto.kryo.internal.ClassModel;
+import org.uitto.kryo.internal.ClassPathIndex;
 import org.uitto.kryo.internal.DeclaredType;
+import org.uitto.kryo.internal.RoundTripComparisonRules;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.codec.RoundTripCheck;
 import org.uitto.replicated.internal.codec.ValueCodec;
@@ -21,11 +27,33 @@ import org.uitto.replicated.internal.copy.PortableResult;
 public final class ResultCodec {
     private static final SizeLimit LIMIT = new SizeLimit(Integer.MAX_VALUE, "uitto.kryo.limits.max-message-bytes");
 
+    /** Covers the declared types of the fields too, because a copy does not visit their immutable values. */
+    private static final ClassValue<Boolean> HAS_TRANSIENT_FIELD = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return declaresTransientField(DeclaredType.of(type), new HashSet<>());
+        }
+    };
+
     private final ActorSystem<?> system;
+    private @Nullable RoundTripCheck check;
     private @Nullable ValueCodec codec;
 
     public ResultCodec(ActorSystem<?> system) {
         this.system = system;
+    }
+
+    private static boolean declaresTransientField(DeclaredType declared, Set<Class<?>> seen) {
+        Class<?> type = declared.raw();
+        return declared.arguments().stream().anyMatch(argument -> declaresTransientField(argument, seen))
+                || (!type.isPrimitive()
+                        && !type.isArray()
+                        && !type.isEnum()
+                        && !ClassPathIndex.isLibraryClass(type)
+                        && seen.add(type)
+                        && (RoundTripComparisonRules.mayLoseTransientField(type, _ -> false)
+                                || ClassModel.of(type).serializedFields().stream()
+                                        .anyMatch(field -> declaresTransientField(field.declaredType(), seen))));
     }
 
     private ValueCodec codec() {
@@ -34,13 +62,40 @@ public final class ResultCodec {
     }
 
     /** Returns a value that no later change of {@code value} affects. An immutable one is not copied. */
-    @SuppressWarnings("unchecked") // A copy has the same class.
     public <T> T copy(T value) {
+        return copy(value, _ -> true);
+    }
+
+    /** Like {@link #copy}, but throws a {@link ReplicationException.Rejected} if storing it would lose a transient field. */
+    public <T> T copyOfRecord(T record) {
+        boolean[] hasTransientField = {HAS_TRANSIENT_FIELD.get(record.getClass())};
+        T copy = copy(record, part -> {
+            hasTransientField[0] |= HAS_TRANSIENT_FIELD.get(part.getClass());
+            return true;
+        });
+        if (hasTransientField[0]) {
+            requireNoLoss(record);
+        }
+        return copy;
+    }
+
+    @SuppressWarnings("unchecked") // A copy has the same class.
+    private <T> T copy(T value, Predicate<Object> mayChange) {
         if (Immutability.followsFromClass(value)) {
             return value;
         }
-        DeepCopy copy = DeepCopy.detached(value, DeclaredType.UNKNOWN, _ -> true);
+        DeepCopy copy = DeepCopy.detached(value, DeclaredType.UNKNOWN, mayChange);
         return copy.isComplete() ? (T) copy.value() : serializedCopy(value);
+    }
+
+    /** The leader's check cannot find this loss, because it gets a record as the record's serializer has read it. */
+    private synchronized void requireNoLoss(Object record) {
+        check = check == null ? new RoundTripCheck("record", system, true, () -> 0) : check;
+        try {
+            var _ = check.copyOf(record);
+        } catch (RoundTripCheck.RoundTripException e) {
+            throw new ReplicationException.Rejected(String.valueOf(e.getMessage()));
+        }
     }
 
     /** Returns whether {@code value} holds an object of a mutable class. It visits the parts, and copies none. */

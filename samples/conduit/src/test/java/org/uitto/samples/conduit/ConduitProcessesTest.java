@@ -33,7 +33,6 @@ import org.uitto.tools.server.LoopbackPorts;
 /** Races sign-ups and renames on three processes, while the leader of the users is killed. The nodes' logs are kept if the test fails. */
 @Tag("thorough")
 @Timeout(1200)
-@Tag("acceptance")
 class ConduitProcessesTest {
     private static final List<String> NODES = List.of("a", "b", "c");
     private static final int RACERS = 6;

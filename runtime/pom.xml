@@ -288,20 +288,20 @@
           <sourceFileExcludes>
             <exclude>org/uitto/backup/BackupCluster.java</exclude>
             <exclude>org/uitto/balance/BalanceRun.java</exclude>
-            <exclude>org/uitto/entity/BackupLayoutReader.java</exclude>
+            <exclude>org/uitto/entity/internal/host/BackupLayoutReader.java</exclude>
             <exclude>org/uitto/entity/BehaviorUnwrapper.java</exclude>
-            <exclude>org/uitto/entity/EntityIdSource.java</exclude>
-            <exclude>org/uitto/entity/EntityTypeInfo.java</exclude>
-            <exclude>org/uitto/entity/GroupLayout.java</exclude>
-            <exclude>org/uitto/entity/ImportedState.java</exclude>
+            <exclude>org/uitto/entity/internal/routing/EntityIdSource.java</exclude>
+            <exclude>org/uitto/entity/internal/routing/EntityTypeInfo.java</exclude>
+            <exclude>org/uitto/entity/internal/layout/GroupLayout.java</exclude>
+            <exclude>org/uitto/entity/internal/storage/ImportedState.java</exclude>
             <exclude>org/uitto/entity/SimulatedEntityType.java</exclude>
-            <exclude>org/uitto/entity/Split.java</exclude>
+            <exclude>org/uitto/entity/internal/layout/Split.java</exclude>
             <exclude>org/uitto/events/CompactOffsets.java</exclude>
             <exclude>org/uitto/events/OffsetLengthCheck.java</exclude>
             <exclude>org/uitto/replicated/ImplementationLoader.java</exclude>
             <exclude>org/uitto/replicated/Inside.java</exclude>
             <exclude>org/uitto/replicated/NumberedEvent.java</exclude>
-            <exclude>org/uitto/replicated/ProtocolVersionAware.java</exclude>
+            <exclude>org/uitto/replicated/internal/behavior/ProtocolVersionAware.java</exclude>
             <exclude>org/uitto/replicated/Proxy*.java</exclude>
             <exclude>org/uitto/replicated/ReplicaInput.java</exclude>
             <exclude>org/uitto/replicated/ReplicatedRegistrar.java</exclude>

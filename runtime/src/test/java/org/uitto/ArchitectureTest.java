@@ -147,15 +147,15 @@ class ArchitectureTest {
     }
 
     /**
-     * Each Java package counts separately, including the internal ones. The released package of entities has both their entry
-     * points and their messages, so it may use its own internal packages, which have no cycles among themselves. So may that
-     * of the journal's segments.
+     * Each Java package counts separately, including the internal ones. A package that has both entry points and the types of
+     * their signatures may use its own internal packages, which have no cycles among themselves.
      */
     @ArchTest
     static final ArchRule PACKAGES_HAVE_NO_CYCLES = slices().matching("org.(**)")
             .should()
             .beFreeOfCycles()
             .ignoreDependency(resideInAPackage("org.uitto.entity"), resideInAPackage("org.uitto.entity.internal.."))
+            .ignoreDependency(resideInAPackage("org.uitto.testkit"), resideInAPackage("org.uitto.testkit.internal.."))
             .ignoreDependency(
                     resideInAPackage("org.uitto.journal.segment"),
                     resideInAPackage("org.uitto.journal.segment.internal.."));

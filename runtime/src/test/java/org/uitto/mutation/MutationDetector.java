@@ -3,7 +3,6 @@ package org.uitto.mutation;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Locale;
@@ -16,8 +15,7 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
-import org.uitto.testkit.RaftSimulation;
-import org.uitto.testkit.SimulationFailure;
+import org.uitto.testkit.internal.world.SimulationFailure;
 
 /** Runs a simulation or a test in a mutant's process, and prints the first failure in one line. */
 public final class MutationDetector {
@@ -59,18 +57,15 @@ public final class MutationDetector {
                 : byPreset(words.get(0).replace("-seeds", ""), first, last, words.subList(2, words.size()));
     }
 
-    private static Optional<String> bySeeds(long first, long last) {
+    /** The simulations belong to a module that is compiled later. */
+    private static Optional<String> bySeeds(long first, long last) throws ReflectiveOperationException {
+        Method run = Class.forName("org.uitto.laboratory.simulate.raft.RaftSimulation")
+                .getMethod("run", long.class);
         for (long from = first; from <= last; from += SEEDS_AT_A_TIME) {
             SortedMap<Long, String> failures = new ConcurrentSkipListMap<>();
             LongStream.range(from, Math.min(last + 1, from + SEEDS_AT_A_TIME))
                     .parallel()
-                    .forEach(seed -> {
-                        try {
-                            RaftSimulation.run(seed);
-                        } catch (SimulationFailure e) {
-                            failures.put(seed, summaryOf(e));
-                        }
-                    });
+                    .forEach(seed -> failureOf(run, seed).ifPresent(failure -> failures.put(seed, failure)));
             if (!failures.isEmpty()) {
                 return Optional.of("seed " + failures.firstKey() + ", " + failures.get(failures.firstKey()));
             }
@@ -78,22 +73,30 @@ public final class MutationDetector {
         return Optional.empty();
     }
 
-    /** This simulation belongs to a module that is compiled later. */
     private static Optional<String> byPreset(String preset, long first, long last, List<String> script)
             throws ReflectiveOperationException {
         Method run = Class.forName("org.uitto.laboratory.simulate.MutantSearch")
                 .getMethod("run", String.class, long.class, List.class);
         for (long seed = first; seed <= last; seed++) {
-            try {
-                run.invoke(null, preset.toUpperCase(Locale.ROOT).replace('-', '_') + "S", seed, script);
-            } catch (InvocationTargetException e) {
-                if (!(e.getCause() instanceof SimulationFailure failure)) {
-                    throw e;
-                }
-                return Optional.of(preset + " seed " + seed + ", " + summaryOf(failure));
+            Optional<String> failure =
+                    failureOf(run, preset.toUpperCase(Locale.ROOT).replace('-', '_') + "S", seed, script);
+            if (failure.isPresent()) {
+                return Optional.of(preset + " seed " + seed + ", " + failure.get());
             }
         }
         return Optional.empty();
+    }
+
+    private static Optional<String> failureOf(Method simulation, Object... arguments) {
+        try {
+            simulation.invoke(null, arguments);
+            return Optional.empty();
+        } catch (ReflectiveOperationException e) {
+            if (e.getCause() instanceof SimulationFailure failure) {
+                return Optional.of(summaryOf(failure));
+            }
+            throw new IllegalStateException("Cannot run " + simulation, e);
+        }
     }
 
     static Optional<String> byTest(String test) {

@@ -18,9 +18,9 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.uitto.testkit.LinearizabilityChecker;
-import org.uitto.testkit.Operation;
 import org.uitto.testkit.SequentialModel;
+import org.uitto.testkit.internal.history.LinearizabilityChecker;
+import org.uitto.testkit.internal.history.Operation;
 
 /** The output and the files of {@code simulate}. */
 class SimulateCommandTest {

@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
+import org.uitto.entity.internal.layout.Split;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.internal.schema.SerializedFromField;
 import org.uitto.replicated.NumberedEvent;

@@ -1,5 +1,7 @@
 package org.uitto.entity;
 
+import org.uitto.entity.internal.layout.GroupLayout;
+import org.uitto.entity.internal.layout.Split;
 import org.uitto.entity.internal.rebuild.HistoryPosition;
 import org.uitto.entity.internal.rebuild.RebuildCommand;
 import org.uitto.entity.internal.routing.MoveCommand;
@@ -11,6 +13,7 @@ import org.uitto.entity.internal.storage.DurableMailbox;
 import org.uitto.entity.internal.storage.EntitiesSerializer;
 import org.uitto.entity.internal.storage.EntityRecordWithTimers;
 import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.storage.ImportedState;
 import org.uitto.entity.internal.storage.NumberedEventSerializer;
 import org.uitto.entity.internal.storage.SplitSerializer;
 import org.uitto.entity.internal.timers.RepeatedFiring;

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
+import org.uitto.entity.internal.layout.GroupLayout;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.split.SplitRequest;
 

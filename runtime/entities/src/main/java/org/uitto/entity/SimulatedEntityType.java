@@ -14,6 +14,7 @@ import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.internal.host.EntityCommands;
+import org.uitto.entity.internal.layout.GroupLayout;
 import org.uitto.entity.internal.query.ViewReader;
 import org.uitto.entity.internal.rebuild.EntityExport;
 import org.uitto.entity.internal.rebuild.RebuildClient;

@@ -6,9 +6,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.GroupLayout;
-import org.uitto.entity.ImportedState;
-import org.uitto.entity.Split;
+import org.uitto.entity.internal.layout.GroupLayout;
+import org.uitto.entity.internal.layout.Split;
+import org.uitto.entity.internal.storage.ImportedState;
 
 /** Streams the events of the entities in a slice range, from all groups that own or have owned part of the range. */
 final class EntityEventStream {

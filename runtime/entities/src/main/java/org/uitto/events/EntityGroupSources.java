@@ -10,7 +10,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntitySplitting;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.GroupLayout;
+import org.uitto.entity.internal.layout.GroupLayout;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.events.EventPageSource;
 

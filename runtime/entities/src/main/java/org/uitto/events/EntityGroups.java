@@ -4,7 +4,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.entity.EntityEvent;
-import org.uitto.entity.GroupLayout;
+import org.uitto.entity.internal.layout.GroupLayout;
 
 /** The groups of one entity type, by number, as a stream reads them. */
 interface EntityGroups {

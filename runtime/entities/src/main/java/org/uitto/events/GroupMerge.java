@@ -17,7 +17,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.SlicesMoved;
-import org.uitto.entity.Split;
+import org.uitto.entity.internal.layout.Split;
 
 /**
  * One materialization of a stream over the groups of a slice range. It enters a new group when it has passed the cut in the parent, and leaves a

@@ -5,8 +5,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.uitto.entity.EntityEvent.SlicesMoved;
-import org.uitto.entity.GroupLayout;
-import org.uitto.entity.Split;
+import org.uitto.entity.internal.layout.GroupLayout;
+import org.uitto.entity.internal.layout.Split;
 
 /**
  * The position of a stream in each group that owns or has owned one of its slices. A group's <i>place</i> is its index in

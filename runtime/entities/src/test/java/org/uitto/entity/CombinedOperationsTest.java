@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.uitto.entity.internal.layout.Split;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.log.Member;

@@ -38,6 +38,7 @@ import org.uitto.entity.Till.Release;
 import org.uitto.entity.internal.rebuild.EntityExport;
 import org.uitto.entity.internal.rebuild.ExportPage;
 import org.uitto.entity.internal.rebuild.FailedEntityException;
+import org.uitto.entity.internal.storage.ImportedState;
 import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
 import org.uitto.replicated.FailedEntities;

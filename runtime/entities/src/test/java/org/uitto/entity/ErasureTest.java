@@ -41,6 +41,8 @@ import org.uitto.backup.BackupChain;
 import org.uitto.backup.Backups;
 import org.uitto.backup.Restore;
 import org.uitto.entity.Notebook.Fault;
+import org.uitto.entity.internal.layout.GroupLayout;
+import org.uitto.entity.internal.layout.Split;
 import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.events.EventEnvelope;
 import org.uitto.events.EventOffset;

@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
-import org.uitto.entity.Split.Phase;
-import org.uitto.entity.internal.storage.SliceRange;
+import org.uitto.entity.internal.layout.GroupLayout;
+import org.uitto.entity.internal.layout.SliceRange;
+import org.uitto.entity.internal.layout.Split;
+import org.uitto.entity.internal.layout.Split.Phase;
 
 class GroupLayoutTest {
     private static final Map<String, String> MEMBERS = Map.of("a", "127.0.0.1:1");

@@ -16,6 +16,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.LoopbackCluster;
 import org.uitto.Operations;
 import org.uitto.Raft;
+import org.uitto.entity.internal.layout.GroupLayout;
 import org.uitto.log.MembershipChange;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.MembershipOutcome;

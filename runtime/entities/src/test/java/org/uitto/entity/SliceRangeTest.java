@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import org.apache.pekko.ConfigurationException;
 import org.junit.jupiter.api.Test;
 import org.uitto.ReplicatedActor;
-import org.uitto.entity.internal.storage.SliceRange;
+import org.uitto.entity.internal.layout.SliceRange;
 
 class SliceRangeTest {
     @Test

@@ -23,6 +23,7 @@ import org.uitto.backup.BackupReport;
 import org.uitto.backup.Backups;
 import org.uitto.backup.GroupBackup;
 import org.uitto.backup.Restore;
+import org.uitto.entity.internal.layout.Split;
 import org.uitto.log.NodeId;
 import org.uitto.recovery.RecoveryOutcome;
 

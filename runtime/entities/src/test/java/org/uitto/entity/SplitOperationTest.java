@@ -20,6 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.LoopbackCluster;
 import org.uitto.Raft;
+import org.uitto.entity.internal.layout.GroupLayout;
+import org.uitto.entity.internal.layout.Split;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.log.GroupId;

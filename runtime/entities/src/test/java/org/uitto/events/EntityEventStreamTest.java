@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.Happened;
-import org.uitto.entity.GroupLayout;
-import org.uitto.entity.Split.Phase;
+import org.uitto.entity.internal.layout.GroupLayout;
+import org.uitto.entity.internal.layout.Split.Phase;
 
 /** Tests the offsets and the order of a stream that merges several groups and follows splits, with stubbed sources. */
 @Timeout(120)

@@ -15,8 +15,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityGroup;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.GroupLayout;
-import org.uitto.entity.Split;
+import org.uitto.entity.internal.layout.GroupLayout;
+import org.uitto.entity.internal.layout.Split;
 
 /** The logs and the layout of an entity type, in memory. The known layout is always the initial one. */
 class StubGroups implements EntityGroups {

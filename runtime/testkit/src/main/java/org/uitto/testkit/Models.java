@@ -4,6 +4,9 @@ import java.util.List;
 import java.util.function.Function;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.RehearsedBehavior;
+import org.uitto.testkit.internal.history.LinearizabilityChecker;
+import org.uitto.testkit.internal.history.LinearizabilityVerdict;
+import org.uitto.testkit.internal.history.Operation;
 import org.uitto.testkit.internal.support.SentCommand;
 import org.uitto.testkit.internal.support.ValueComparator;
 

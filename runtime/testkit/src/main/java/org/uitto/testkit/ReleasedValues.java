@@ -21,6 +21,8 @@ import org.uitto.kryo.Omission;
 import org.uitto.replicated.internal.codec.StoredValueCodec;
 import org.uitto.testkit.internal.released.ReleasedSchemas;
 import org.uitto.testkit.internal.support.ValueFormatter;
+import org.uitto.testkit.internal.world.SimulationConfig;
+import org.uitto.testkit.internal.world.World;
 import org.uitto.text.internal.Utf8Text;
 
 /**

@@ -13,7 +13,12 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.testkit.KitSettings.HandlerChecks;
+import org.uitto.testkit.internal.cluster.RunReport;
+import org.uitto.testkit.internal.run.KitSettings;
+import org.uitto.testkit.internal.run.KitSettings.HandlerChecks;
+import org.uitto.testkit.internal.run.TestKitRunner;
+import org.uitto.testkit.internal.world.SimulationConfig;
+import org.uitto.testkit.internal.world.SimulationFailure;
 
 /**
  * Tests a replicated actor in a deterministic simulation of a cluster. The actors, Raft and serialization are real;
@@ -209,7 +214,7 @@ public final class ReplicatedTestKit<Command, Event, State> {
      * @throws TestKitFailure for the first failing seed, after shrinking its run
      */
     public TestKitReport check(SequentialSemantics<Command> semantics) {
-        return Simulations.get().check(settings, firstSeed, lastSeed, diagrams, semantics);
+        return new TestKitRunner<>(settings, diagrams).check(firstSeed, lastSeed, semantics);
     }
 
     /**
@@ -221,16 +226,18 @@ public final class ReplicatedTestKit<Command, Event, State> {
      * @throws TestKitFailure if it fails
      */
     public Story replay(String token, SequentialSemantics<Command> semantics) {
-        return Simulations.get().replay(settings, diagrams, token, semantics);
+        return new TestKitRunner<>(settings, diagrams).replay(token, semantics);
     }
 
     /**
-     * Runs one seed for a {@link SimulationSearch}.
+     * Runs one seed for the laboratory's search.
      *
      * @throws SimulationFailure if it fails
+     * @hidden
      */
-    RaftSimulation.Report report(long seed, SequentialSemantics<Command> semantics) {
-        return Simulations.get().run(settings, seed, semantics);
+    @InternalApi
+    public RunReport report(long seed, SequentialSemantics<Command> semantics) {
+        return new TestKitRunner<>(settings, null).report(seed, semantics);
     }
 
     private static void requireRange(String what, int count, int min, int max) {

@@ -10,6 +10,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.testkit.internal.world.World;
 
 /**
  * A run that a test controls step by step. When the script starts, all nodes are up and there is a leader. Virtual time

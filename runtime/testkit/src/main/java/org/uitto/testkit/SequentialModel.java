@@ -1,7 +1,7 @@
 package org.uitto.testkit;
 
 /**
- * The sequential specification that a {@link LinearizabilityChecker} checks a history against. It must be a pure
+ * The sequential specification that the test kit checks a history against. It must be a pure
  * function; states and inputs must be immutable and implement {@code equals} and {@code hashCode}.
  *
  * @param <S> the state

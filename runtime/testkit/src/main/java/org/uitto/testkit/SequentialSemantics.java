@@ -3,6 +3,8 @@ package org.uitto.testkit;
 import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.testkit.internal.history.LinearizabilityVerdict;
+import org.uitto.testkit.internal.history.Operation;
 import org.uitto.testkit.internal.support.SentCommand;
 import org.uitto.testkit.internal.support.ValueComparator;
 import org.uitto.testkit.internal.support.ValueFormatter;

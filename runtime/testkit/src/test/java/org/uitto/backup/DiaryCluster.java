@@ -26,12 +26,12 @@ import org.uitto.platform.Platform;
 import org.uitto.replicated.internal.events.EventReader;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.internal.RaftSettings;
-import org.uitto.testkit.SimulationConfig;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.ClusterSettings;
 import org.uitto.testkit.internal.cluster.ObservedReplica;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 import org.uitto.testkit.internal.cluster.SimulatedProcess;
+import org.uitto.testkit.internal.world.SimulationConfig;
+import org.uitto.testkit.internal.world.World;
 
 /** Simulated nodes with types of {@link Diary}, and a client. Their logs are small, and their heartbeats rare enough for a month. */
 final class DiaryCluster extends SimulatedCluster {

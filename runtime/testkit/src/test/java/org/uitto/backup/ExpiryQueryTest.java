@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.backup.internal.BackupStatusMessage.Report;
 import org.uitto.log.NodeId;
-import org.uitto.testkit.World;
+import org.uitto.testkit.internal.world.World;
 
 /** Tests how a client finds the node that makes the backups. The agents are scripted. */
 @Tag("thorough")

@@ -27,8 +27,8 @@ import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.SimulatedEntityType;
 import org.uitto.log.GroupIdentity;
 import org.uitto.log.NodeId;
-import org.uitto.testkit.SimulatedDisk;
-import org.uitto.testkit.World;
+import org.uitto.testkit.internal.world.SimulatedDisk;
+import org.uitto.testkit.internal.world.World;
 
 /**
  * Runs the production {@link BackupAgent} against a {@link DiaryCluster} in virtual time, and compares restored points with the acknowledged

@@ -27,11 +27,11 @@ import org.uitto.replicated.internal.protocol.ErasureProgress;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.internal.RaftSettings;
 import org.uitto.role.internal.RoleObserver;
-import org.uitto.testkit.DiskConditions;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.ObservedReplica;
 import org.uitto.testkit.internal.cluster.SingleGroupCluster;
+import org.uitto.testkit.internal.world.DiskConditions;
+import org.uitto.testkit.internal.world.World;
 
 /**
  * One seeded run in which entities are written and erased while nodes crash before random disk writes, stay down, and lose their

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.uitto.Operations;
+import org.uitto.entity.internal.layout.GroupLayout;
 import org.uitto.internal.settings.RepairSettings;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;

@@ -34,12 +34,12 @@ import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.machine.InterceptedBehavior;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.internal.RaftSettings;
-import org.uitto.testkit.SimulationConfig;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.ClusterSettings;
 import org.uitto.testkit.internal.cluster.ObservedReplica;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 import org.uitto.testkit.internal.cluster.SimulatedProcess;
+import org.uitto.testkit.internal.world.SimulationConfig;
+import org.uitto.testkit.internal.world.World;
 
 /** Three simulated nodes that host {@link Notebook}s in either store, and a client. */
 final class NotebookCluster extends SimulatedCluster {

@@ -33,8 +33,8 @@ import org.uitto.log.SnapshotInfo;
 import org.uitto.log.store.SnapshotTransfer.Chunk;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.store.internal.snapshot.SnapshotFolders;
-import org.uitto.testkit.DiskConditions;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
+import org.uitto.testkit.internal.world.DiskConditions;
 
 /** Follows the files of the simulated disk store through transfers, repairs, backups and a recovery. */
 @Tag("thorough")

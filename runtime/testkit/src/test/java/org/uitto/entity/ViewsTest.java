@@ -30,6 +30,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.Operations;
 import org.uitto.entity.Notebook.Fault;
 import org.uitto.entity.Notebook.Lines;
+import org.uitto.entity.internal.layout.GroupLayout;
+import org.uitto.entity.internal.layout.Split;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;

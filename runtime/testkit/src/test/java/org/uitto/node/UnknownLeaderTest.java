@@ -15,12 +15,12 @@ import org.uitto.log.NodeId;
 import org.uitto.platform.Platform;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
-import org.uitto.testkit.SimulatedSystem;
-import org.uitto.testkit.SimulationConfig;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.ClusterSettings;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 import org.uitto.testkit.internal.run.ReplicatedRegisters;
+import org.uitto.testkit.internal.world.SimulatedSystem;
+import org.uitto.testkit.internal.world.SimulationConfig;
+import org.uitto.testkit.internal.world.World;
 
 /** A joining node must reply to a leader whose address is neither in its settings nor in its log. */
 @Tag("thorough")

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus.Role;
+import org.uitto.testkit.internal.history.RegisterModel;
 
 /** Tests when each of three nodes compacts its log, and what a node recovers afterwards. */
 class CompactionTest extends ScriptedGroup {

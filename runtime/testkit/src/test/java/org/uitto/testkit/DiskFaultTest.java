@@ -10,6 +10,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
 import org.uitto.role.GroupStatus.Role;
+import org.uitto.testkit.internal.history.RegisterModel;
+import org.uitto.testkit.internal.world.DiskConditions;
 
 /** Tests leadership and durability on three nodes whose disks hang or lose unsynced data. */
 class DiskFaultTest extends ScriptedGroup {

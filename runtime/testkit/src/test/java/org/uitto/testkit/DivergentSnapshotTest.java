@@ -19,6 +19,7 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.internal.protocol.ProxyInput.ReadResults;
 import org.uitto.replicated.internal.protocol.ProxyInput.RepliedLocally;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.testkit.internal.history.RegisterModel;
 import org.uitto.testkit.internal.run.ReplicatedRegisters;
 import org.uitto.testkit.internal.support.StateCorruptor;
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicaStatus;
+import org.uitto.testkit.internal.history.RegisterModel;
 import org.uitto.testkit.internal.support.StateCorruptor;
 
 /** A replica whose state has diverged is detected within seconds, and gets the state of the majority. */

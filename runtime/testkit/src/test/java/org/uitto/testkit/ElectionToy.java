@@ -16,6 +16,14 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.uitto.log.NodeId;
 import org.uitto.testkit.VoteStore.Ballot;
+import org.uitto.testkit.internal.world.DiskConditions;
+import org.uitto.testkit.internal.world.NetworkConditions;
+import org.uitto.testkit.internal.world.SimulatedDisk;
+import org.uitto.testkit.internal.world.SimulatedNetwork;
+import org.uitto.testkit.internal.world.SimulatedNode;
+import org.uitto.testkit.internal.world.SimulatedSystem;
+import org.uitto.testkit.internal.world.SimulationConfig;
+import org.uitto.testkit.internal.world.World;
 
 /**
  * A toy election protocol for testing the simulator. Nodes elect a leader by majority and persist each vote before

@@ -7,6 +7,9 @@ import java.time.Duration;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.uitto.testkit.internal.world.SimulationConfig;
+import org.uitto.testkit.internal.world.SimulationFailure;
+import org.uitto.testkit.internal.world.World;
 
 /** Runs the simulator on the toy protocol: the correct version passes, and the bug in the faulty one is found. */
 @Tag("thorough")

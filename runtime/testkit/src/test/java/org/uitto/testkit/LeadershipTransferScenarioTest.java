@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.TransferOutcome.Result;
+import org.uitto.testkit.internal.history.RegisterModel;
+import org.uitto.testkit.internal.world.SimulatedNetwork;
 
 /** Tests leadership transfer on request (thesis §3.10), under load and to nodes that cannot take over. */
 class LeadershipTransferScenarioTest extends ScriptedGroup {

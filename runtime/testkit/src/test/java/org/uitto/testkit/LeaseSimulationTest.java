@@ -17,6 +17,10 @@ import org.uitto.log.NodeId;
 import org.uitto.role.internal.RoleObserver;
 import org.uitto.testkit.internal.cluster.ClusterSettings;
 import org.uitto.testkit.internal.cluster.SingleGroupCluster;
+import org.uitto.testkit.internal.world.SimulatedNode;
+import org.uitto.testkit.internal.world.SimulatedSystem;
+import org.uitto.testkit.internal.world.SimulationConfig;
+import org.uitto.testkit.internal.world.World;
 
 /**
  * Three clients compete for one lease in a group of three, under random faults: members crash, hang and are

@@ -16,7 +16,15 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.uitto.testkit.Operation.Outcome;
+import org.uitto.testkit.internal.history.CounterModel;
+import org.uitto.testkit.internal.history.History;
+import org.uitto.testkit.internal.history.KeyedModel;
+import org.uitto.testkit.internal.history.LinearizabilityChecker;
+import org.uitto.testkit.internal.history.LinearizabilityVerdict;
+import org.uitto.testkit.internal.history.Operation;
+import org.uitto.testkit.internal.history.Operation.Outcome;
+import org.uitto.testkit.internal.history.QueueModel;
+import org.uitto.testkit.internal.history.RegisterModel;
 
 /**
  * Tests the checker on histories that are linearizable by construction, and on the same histories with one wrong

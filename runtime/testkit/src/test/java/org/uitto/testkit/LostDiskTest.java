@@ -8,6 +8,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
 import org.uitto.role.GroupStatus.Role;
+import org.uitto.testkit.internal.history.RegisterModel;
+import org.uitto.testkit.internal.world.SimulatedDisk;
 
 /**
  * One of three nodes loses its disk or gets an old copy of it. Acknowledged writes survive, and the node becomes a

@@ -32,6 +32,7 @@ import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.internal.RaftInput.ChangeReply;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
+import org.uitto.testkit.internal.history.RegisterModel;
 
 /** A group whose members change (paper §6) while nodes die, are cut off, and come back. The invariants are checked at every step. */
 class MemberChangeTest extends ScriptedGroup {

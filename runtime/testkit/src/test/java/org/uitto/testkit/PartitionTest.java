@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.PeerStatus;
-import org.uitto.testkit.SimulatedNetwork.Link;
+import org.uitto.testkit.internal.history.RegisterModel;
+import org.uitto.testkit.internal.world.SimulatedNetwork.Link;
 
 /** Five nodes under partial and one-way partitions elect a stable leader. */
 class PartitionTest extends ScriptedGroup {

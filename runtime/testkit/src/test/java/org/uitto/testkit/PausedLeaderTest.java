@@ -19,6 +19,7 @@ import org.uitto.replicated.Consistency;
 import org.uitto.replicated.internal.proxy.ReadOnlyRequest;
 import org.uitto.role.internal.RaftSettings;
 import org.uitto.testkit.internal.cluster.ClusterSettings;
+import org.uitto.testkit.internal.history.RegisterModel;
 import org.uitto.testkit.internal.run.ReplicatedRegisters;
 
 /** Tests reads from a leader that resumes after a pause, such as a long garbage collection. */

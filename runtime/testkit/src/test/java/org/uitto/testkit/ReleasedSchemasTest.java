@@ -45,6 +45,8 @@ import org.uitto.kryo.NotMigrated;
 import org.uitto.kryo.Removed;
 import org.uitto.kryo.SchemaVersion;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.testkit.internal.world.SimulationConfig;
+import org.uitto.testkit.internal.world.World;
 
 /** {@link ReleasedValues#classesOf}. A class acts as the next version of another by its id, or by replacing the name in the file. */
 class ReleasedSchemasTest {

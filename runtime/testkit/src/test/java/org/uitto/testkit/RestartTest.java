@@ -8,6 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
+import org.uitto.testkit.internal.history.RegisterModel;
+import org.uitto.testkit.internal.world.SimulatedNetwork;
 
 /**
  * Tests restarts of three nodes: earlier acknowledgements count only while they hold, and later reads are not stale.

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.log.NodeId;
+import org.uitto.testkit.internal.history.RegisterModel;
 import org.uitto.testkit.internal.run.ReplicatedRegisters;
+import org.uitto.testkit.internal.world.SimulatedDisk;
 
 /** Tests nodes that start on the wrong data: an old copy of their disk, or the data of an abandoned group. */
 class RolledBackDiskTest extends ScriptedGroup {

@@ -33,8 +33,12 @@ import org.uitto.role.internal.RaftSettings;
 import org.uitto.role.internal.RoleObserver;
 import org.uitto.testkit.internal.cluster.ClusterSettings;
 import org.uitto.testkit.internal.cluster.SingleGroupCluster;
+import org.uitto.testkit.internal.history.RegisterModel;
 import org.uitto.testkit.internal.run.ReplicatedRegisters;
 import org.uitto.testkit.internal.support.StateCorruptor;
+import org.uitto.testkit.internal.world.SimulatedSystem;
+import org.uitto.testkit.internal.world.SimulationConfig;
+import org.uitto.testkit.internal.world.World;
 
 /**
  * Base class for scripted scenarios on a simulated group with one client and, by default, three nodes. The invariants

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
+import org.uitto.testkit.internal.history.RegisterModel;
 
 /** A group of one node, which is a majority by itself. */
 class SingleNodeGroupTest extends ScriptedGroup {

@@ -16,7 +16,7 @@ import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityGroup;
 import org.uitto.entity.EntitySplitting;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.GroupLayout;
+import org.uitto.entity.internal.layout.GroupLayout;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.split.SplitRequest;
 import org.uitto.events.CompactOffsets;

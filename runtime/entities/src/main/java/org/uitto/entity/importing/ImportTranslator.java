@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.persistence.journal.Tagged;
-import org.uitto.entity.ImportedState;
 import org.uitto.entity.OldEvent;
+import org.uitto.entity.internal.storage.ImportedState;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 

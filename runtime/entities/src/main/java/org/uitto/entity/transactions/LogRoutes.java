@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.GroupLayout;
+import org.uitto.entity.internal.layout.GroupLayout;
+import org.uitto.entity.internal.layout.SliceRange;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.routing.SplitCommand;
-import org.uitto.entity.internal.storage.SliceRange;
 
 /** Finds the part and the shared log of each entity type, once the type's earlier commands have reached the log's proxy. Thread-safe. */
 final class LogRoutes {

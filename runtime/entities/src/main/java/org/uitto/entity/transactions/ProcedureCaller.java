@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.GroupLayout;
+import org.uitto.entity.internal.layout.GroupLayout;
 import org.uitto.entity.internal.scan.ChunkReader;
 import org.uitto.entity.internal.transaction.OpenPart;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;

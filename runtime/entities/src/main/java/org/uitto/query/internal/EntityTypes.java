@@ -14,8 +14,8 @@ import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
-import org.uitto.entity.EntityTypeInfo;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.routing.EntityTypeInfo;
 import org.uitto.log.GroupId;
 
 /** The entity types that this actor system has initialized or is configured to read. None is ever removed. Thread-safe. */

@@ -34,11 +34,11 @@ import org.uitto.entity.transactions.Transactions;
 import org.uitto.replicated.IdempotentRef;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.DetectedBug;
 import org.uitto.testkit.internal.cluster.EntityTypesCluster;
 import org.uitto.testkit.internal.cluster.PlannedFault;
 import org.uitto.testkit.internal.cluster.RunPlan;
+import org.uitto.testkit.internal.world.World;
 
 /** One run of an {@link EntityTestKit}, as its script sees it. Virtual time passes only in the methods that wait. Not thread-safe. */
 public final class EntityRun {

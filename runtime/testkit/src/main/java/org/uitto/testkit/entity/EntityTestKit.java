@@ -9,14 +9,14 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.entity.Entity;
 import org.uitto.testkit.Faults;
 import org.uitto.testkit.ReplicatedTestKit;
-import org.uitto.testkit.SimulationConfig;
 import org.uitto.testkit.Story;
 import org.uitto.testkit.TestKitFailure;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.DetectedBug;
 import org.uitto.testkit.internal.cluster.EntityTypesCluster;
 import org.uitto.testkit.internal.cluster.RunPlan;
 import org.uitto.testkit.internal.run.Shrinker;
+import org.uitto.testkit.internal.world.SimulationConfig;
+import org.uitto.testkit.internal.world.World;
 
 /**
  * Tests entity types that work together, in a deterministic simulation of three nodes. Messages, timers, splits and serialization are real; time is

@@ -30,13 +30,13 @@ import org.uitto.internal.testing.Seeds;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.testkit.Faults;
-import org.uitto.testkit.LinearizabilityChecker;
-import org.uitto.testkit.LinearizabilityVerdict;
-import org.uitto.testkit.Operation;
-import org.uitto.testkit.Operation.Outcome;
 import org.uitto.testkit.SequentialModel;
 import org.uitto.testkit.entity.EntityRun;
 import org.uitto.testkit.entity.EntityTestKit;
+import org.uitto.testkit.internal.history.LinearizabilityChecker;
+import org.uitto.testkit.internal.history.LinearizabilityVerdict;
+import org.uitto.testkit.internal.history.Operation;
+import org.uitto.testkit.internal.history.Operation.Outcome;
 
 /** Checks that concurrent calls under faults are linearizable. Each update appends a different word, so a lost or repeated one shows. */
 @Tag(Seeds.TAG)

@@ -32,9 +32,6 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.testkit.Faults;
-import org.uitto.testkit.SimulatedSystem;
-import org.uitto.testkit.SimulationConfig;
-import org.uitto.testkit.World;
 import org.uitto.testkit.entity.Wallet.Command;
 import org.uitto.testkit.entity.Wallet.Get;
 import org.uitto.testkit.entity.Wallet.Pay;
@@ -42,6 +39,9 @@ import org.uitto.testkit.internal.cluster.EntityTypesCluster;
 import org.uitto.testkit.internal.cluster.FaultInjector;
 import org.uitto.testkit.internal.cluster.RunPlan;
 import org.uitto.testkit.internal.cluster.SimulatedProcess;
+import org.uitto.testkit.internal.world.SimulatedSystem;
+import org.uitto.testkit.internal.world.SimulationConfig;
+import org.uitto.testkit.internal.world.World;
 
 /** Backups of two types that pay each other, on simulated nodes. The balances of a restored cluster must add up to 0. */
 class ConsistentBackupTest {

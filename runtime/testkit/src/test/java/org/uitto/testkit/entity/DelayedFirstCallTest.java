@@ -26,8 +26,8 @@ import org.uitto.entity.transactions.Transactions;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.testkit.SimulatedNetwork;
 import org.uitto.testkit.internal.cluster.EntityTypesCluster;
+import org.uitto.testkit.internal.world.SimulatedNetwork;
 
 /**
  * The network holds the write of a call until its repeat in another process was refused, and the reason for that has

@@ -28,8 +28,8 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.testkit.SimulatedNetwork;
 import org.uitto.testkit.internal.cluster.EntityTypesCluster;
+import org.uitto.testkit.internal.world.SimulatedNetwork;
 
 /** Once the repeat of a single command has been rejected, the first one, whose ask has timed out, must have no effect. */
 @Tag("thorough")

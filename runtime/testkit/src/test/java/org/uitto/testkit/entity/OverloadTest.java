@@ -43,8 +43,8 @@ import org.uitto.replicated.Consistency;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.EventSourcedBehavior;
 import org.uitto.replicated.internal.proxy.ProxySettings;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.EntityTypesCluster;
+import org.uitto.testkit.internal.world.World;
 
 /** Offers a log more than it can serve. Each request keeps its replica busy for 10 ms of virtual time. */
 @Tag("thorough")

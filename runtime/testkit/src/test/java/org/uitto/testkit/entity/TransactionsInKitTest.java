@@ -48,8 +48,8 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicationException.Refused;
 import org.uitto.testkit.Faults;
-import org.uitto.testkit.SimulatedNetwork;
 import org.uitto.testkit.internal.cluster.EntityTypesCluster;
+import org.uitto.testkit.internal.world.SimulatedNetwork;
 
 /** Runs transactions in the simulation, with faults. */
 class TransactionsInKitTest {

@@ -10,7 +10,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.Raft;
 import org.uitto.samples.counter.Counter;
-import org.uitto.testkit.Operation;
+import org.uitto.testkit.internal.history.Operation;
 
 /** A client that increments the counter and sometimes reads it. Used by one thread. */
 final class CounterClient {

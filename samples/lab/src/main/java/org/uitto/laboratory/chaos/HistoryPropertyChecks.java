@@ -15,10 +15,10 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.uitto.laboratory.chaos.StoreOperation.Verb;
 import org.uitto.laboratory.internal.run.Verdict;
-import org.uitto.testkit.LinearizabilityChecker;
-import org.uitto.testkit.LinearizabilityVerdict;
-import org.uitto.testkit.Operation;
-import org.uitto.testkit.Operation.Outcome;
+import org.uitto.testkit.internal.history.LinearizabilityChecker;
+import org.uitto.testkit.internal.history.LinearizabilityVerdict;
+import org.uitto.testkit.internal.history.Operation;
+import org.uitto.testkit.internal.history.Operation.Outcome;
 
 /** The properties that a run's histories must satisfy, as pure functions. */
 final class HistoryPropertyChecks {

@@ -8,8 +8,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.testkit.Operation;
-import org.uitto.testkit.Operation.Outcome;
+import org.uitto.testkit.internal.history.Operation;
+import org.uitto.testkit.internal.history.Operation.Outcome;
 
 /**
  * Records the history of client operations. Thread-safe.

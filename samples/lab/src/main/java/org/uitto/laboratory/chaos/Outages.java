@@ -2,7 +2,7 @@ package org.uitto.laboratory.chaos;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.uitto.testkit.Operation;
+import org.uitto.testkit.internal.history.Operation;
 
 /** The periods in which no operation on the store succeeded, between the first success and the end of the run. */
 final class Outages {

@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.uitto.laboratory.chaos.ClusterObserver.NodeState;
-import org.uitto.testkit.Operation.Outcome;
+import org.uitto.testkit.internal.history.Operation.Outcome;
 
 /** A self-contained HTML report of a run: the verdict, key figures, the timeline and every fault. */
 final class ReportPage {

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.uitto.laboratory.chaos.ClusterObserver.Observation;
 import org.uitto.laboratory.internal.run.Verdict;
 import org.uitto.laboratory.nemesis.Nemesis;
-import org.uitto.testkit.Operation;
+import org.uitto.testkit.internal.history.Operation;
 
 /**
  * The result of a run.

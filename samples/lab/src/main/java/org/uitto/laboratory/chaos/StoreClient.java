@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.IntSupplier;
 import org.uitto.laboratory.chaos.StoreOperation.Verb;
-import org.uitto.testkit.Operation;
+import org.uitto.testkit.internal.history.Operation;
 
 /** A client that runs seeded random operations, one at a time, on the keys of its group. Used by one thread. */
 final class StoreClient {

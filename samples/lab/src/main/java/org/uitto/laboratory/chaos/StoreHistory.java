@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.uitto.testkit.ClientHistory;
-import org.uitto.testkit.Operation;
-import org.uitto.testkit.RegisterModel;
+import org.uitto.laboratory.simulate.raft.ClientHistory;
+import org.uitto.testkit.internal.history.Operation;
+import org.uitto.testkit.internal.history.RegisterModel;
 
 /** Writes client histories of the store to a file, in the format of {@link ClientHistory}. */
 final class StoreHistory {

@@ -3,7 +3,7 @@ package org.uitto.laboratory.chaos;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.uitto.testkit.Operation;
+import org.uitto.testkit.internal.history.Operation;
 
 /**
  * The operations of a run, grouped by completion time into intervals of equal length.

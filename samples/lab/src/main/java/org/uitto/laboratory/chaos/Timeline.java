@@ -13,7 +13,7 @@ import org.uitto.laboratory.internal.chart.Axis;
 import org.uitto.laboratory.internal.chart.Chart;
 import org.uitto.laboratory.nemesis.Nemesis;
 import org.uitto.laboratory.nemesis.Nemesis.Need;
-import org.uitto.testkit.Operation.Outcome;
+import org.uitto.testkit.internal.history.Operation.Outcome;
 
 /**
  * Renders a run as SVG: faults, node states, throughput and latency on a common time axis. Colors come from the page's

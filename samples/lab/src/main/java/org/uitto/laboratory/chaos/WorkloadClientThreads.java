@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.uitto.testkit.Operation;
-import org.uitto.testkit.Operation.Outcome;
+import org.uitto.testkit.internal.history.Operation;
+import org.uitto.testkit.internal.history.Operation.Outcome;
 import org.uitto.tools.commandline.ActorSystems;
 
 /** All clients of a run, each on its own thread, spread over a few actor systems that find the leader independently. */

@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.faults.InducedFaults;
-import org.uitto.samples.clusterpage.ClusterPage;
+import org.uitto.tools.clusterpage.ClusterPage;
 import org.uitto.tools.web.SameOriginFilter;
 import org.uitto.tools.web.WebAddress;
 import org.uitto.tools.web.WebFiles;

@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.faults.InducedFaults;
-import org.uitto.samples.clusterpage.PageAction;
-import org.uitto.samples.clusterpage.PageActions;
+import org.uitto.tools.clusterpage.PageAction;
+import org.uitto.tools.clusterpage.PageActions;
 
 /** Injects the faults requested on the demo's page, and tracks those that are active. Thread-safe. */
 final class ManualFaults implements PageActions {

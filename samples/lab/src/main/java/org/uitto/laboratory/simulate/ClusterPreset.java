@@ -15,9 +15,9 @@ import org.uitto.laboratory.simulate.cluster.SimulatedOperator;
 import org.uitto.laboratory.simulate.program.ProgramWorkload;
 import org.uitto.laboratory.simulate.program.ReleasePlan;
 import org.uitto.log.ProtocolVersion;
-import org.uitto.testkit.RaftSimulation;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.World;
+import org.uitto.testkit.internal.cluster.RunReport;
+import org.uitto.testkit.internal.world.World;
 
 /** The flags of {@code simulate} that run the {@link ClusterSimulation}. Each chooses the workload, and how a seed draws the operations. */
 public enum ClusterPreset {
@@ -41,7 +41,7 @@ public enum ClusterPreset {
      *
      * @throws SimulationFailure at the first violation
      */
-    public RaftSimulation.Report run(long seed) {
+    public RunReport run(long seed) {
         Optional<ReleasePlan> plan = ReleasePlan.of(seed).filter(_ -> base() == RELEASES);
         if (plan.isPresent()) {
             return runPlan(World.ofSeed(seed), plan.get());
@@ -78,8 +78,7 @@ public enum ClusterPreset {
     }
 
     /** Runs this preset's workload with the given operations and actions. The seed chooses the rest. */
-    public RaftSimulation.Report run(
-            long seed, List<Operation> operations, int actionCount, Consumer<SimulatedOperator> action) {
+    public RunReport run(long seed, List<Operation> operations, int actionCount, Consumer<SimulatedOperator> action) {
         World world = World.ofSeed(seed);
         SeededRandom random = world.random("setup for " + base());
         if (base() == PROGRAMS || base() == RELEASES) {
@@ -105,7 +104,7 @@ public enum ClusterPreset {
         return this == base() ? setup : setup.withSharedLog(world.random("shared log"));
     }
 
-    private RaftSimulation.Report runPlan(World world, ReleasePlan plan) {
+    private RunReport runPlan(World world, ReleasePlan plan) {
         SeededRandom random = world.random("setup for " + plan);
         ClusterSetup setup = Stream.generate(
                         () -> ClusterSetup.drawn(random, plan.operations(), 0, 0, true, ProtocolVersion.PRESENT))

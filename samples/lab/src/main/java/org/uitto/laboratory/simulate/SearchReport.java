@@ -6,8 +6,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.uitto.testkit.Coverage;
-import org.uitto.testkit.SimulationSearch;
+import org.uitto.testkit.internal.invariants.Coverage;
 
 /** Formats the progress and result of a simulation search, as text or JSON fields. */
 final class SearchReport {

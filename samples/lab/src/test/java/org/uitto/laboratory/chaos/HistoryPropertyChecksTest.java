@@ -11,8 +11,8 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.uitto.laboratory.chaos.CounterClient.Input;
 import org.uitto.laboratory.chaos.StoreOperation.Verb;
-import org.uitto.testkit.Operation;
-import org.uitto.testkit.Operation.Outcome;
+import org.uitto.testkit.internal.history.Operation;
+import org.uitto.testkit.internal.history.Operation.Outcome;
 
 /** The history checks report real violations and accept valid histories. */
 class HistoryPropertyChecksTest {

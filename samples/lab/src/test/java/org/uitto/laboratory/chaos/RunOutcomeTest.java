@@ -14,8 +14,8 @@ import org.uitto.laboratory.chaos.ClusterObserver.Observation;
 import org.uitto.laboratory.chaos.StoreOperation.Verb;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.nemesis.Nemesis;
-import org.uitto.testkit.Operation;
-import org.uitto.testkit.Operation.Outcome;
+import org.uitto.testkit.internal.history.Operation;
+import org.uitto.testkit.internal.history.Operation.Outcome;
 
 /** The verdict, JSON and HTML report of a chaos run. */
 class RunOutcomeTest {

@@ -11,9 +11,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.laboratory.simulate.SimulationSearch.Result;
 import org.uitto.testkit.Faults;
-import org.uitto.testkit.SimulationSearch;
-import org.uitto.testkit.SimulationSearch.Result;
 import org.uitto.testkit.TestKitFailure;
 
 /** Simulates entities whose replicas move, and checks that a duplicate instance would be detected. */

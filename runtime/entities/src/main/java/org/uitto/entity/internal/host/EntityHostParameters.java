@@ -2,12 +2,12 @@ package org.uitto.entity.internal.host;
 
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.uitto.entity.GroupLayout;
+import org.uitto.entity.internal.layout.GroupLayout;
+import org.uitto.entity.internal.layout.SliceRange;
 import org.uitto.entity.internal.rebuild.EntityHistory;
 import org.uitto.entity.internal.split.GroupUsage;
 import org.uitto.entity.internal.split.Handovers;
 import org.uitto.entity.internal.split.SplitHandler;
-import org.uitto.entity.internal.storage.SliceRange;
 
 /**
  * The startup parameters of a group that hosts entities.

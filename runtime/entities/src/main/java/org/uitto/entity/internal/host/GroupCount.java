@@ -8,7 +8,7 @@ import org.uitto.entity.EntityCommand.GetGroups;
 import org.uitto.entity.EntityCommand.Ring;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.Divided;
-import org.uitto.entity.Split;
+import org.uitto.entity.internal.layout.Split;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactory;

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.StageFailures;
-import org.uitto.entity.GroupLayout;
+import org.uitto.entity.internal.layout.GroupLayout;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.scan.ChunkReader;
 import org.uitto.failure.internal.Backoff;

@@ -12,16 +12,16 @@ import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
-import org.uitto.entity.EntityIdSource;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.GroupLayout;
 import org.uitto.entity.Key;
 import org.uitto.entity.ViewRow;
+import org.uitto.entity.internal.layout.GroupLayout;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Chunk;
 import org.uitto.entity.internal.rebuild.RebuildCommand.EventRange;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Rows;
 import org.uitto.entity.internal.rebuild.RebuildCommand.States;
 import org.uitto.entity.internal.routing.EntityIdPager;
+import org.uitto.entity.internal.routing.EntityIdSource;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.kryo.StoredValue;
 

@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.GroupLayout;
+import org.uitto.entity.internal.layout.GroupLayout;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Chunk;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Export;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Inspect;

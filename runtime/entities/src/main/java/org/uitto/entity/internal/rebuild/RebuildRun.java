@@ -16,10 +16,10 @@ import org.uitto.concurrent.internal.StageResults;
 import org.uitto.entity.EntityPage;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.RebuildReport;
+import org.uitto.entity.internal.layout.SliceRange;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Listing;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Reply;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Status;
-import org.uitto.entity.internal.storage.SliceRange;
 
 /** One pass over the entities of a type, a page of ids at a time, in the order of slices and ids. Its steps run one after the other. */
 public final class RebuildRun {

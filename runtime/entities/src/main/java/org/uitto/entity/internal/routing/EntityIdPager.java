@@ -9,8 +9,8 @@ import java.util.concurrent.CompletionStage;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityPage;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.GroupLayout;
-import org.uitto.entity.internal.storage.SliceRange;
+import org.uitto.entity.internal.layout.GroupLayout;
+import org.uitto.entity.internal.layout.SliceRange;
 import org.uitto.internal.admin.Deadline;
 import org.uitto.replicated.Consistency;
 

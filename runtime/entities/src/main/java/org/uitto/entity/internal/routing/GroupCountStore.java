@@ -8,7 +8,7 @@ import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.RecoveryCompleted;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.GroupLayout;
+import org.uitto.entity.internal.layout.GroupLayout;
 import org.uitto.internal.settings.StoredGroups;
 
 /**

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.GroupLayout;
+import org.uitto.entity.internal.layout.GroupLayout;
 import org.uitto.replicated.Consistency;
 
 /**

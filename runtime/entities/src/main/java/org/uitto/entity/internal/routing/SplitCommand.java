@@ -4,8 +4,8 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityPage;
-import org.uitto.entity.GroupLayout;
-import org.uitto.entity.Split;
+import org.uitto.entity.internal.layout.GroupLayout;
+import org.uitto.entity.internal.layout.Split;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.internal.machine.AlwaysAdmitted;
 

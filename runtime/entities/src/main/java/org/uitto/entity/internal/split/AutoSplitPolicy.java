@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.internal.storage.SliceRange;
+import org.uitto.entity.internal.layout.SliceRange;
 import org.uitto.failure.internal.Backoff;
 
 /** Decides from periodic samples when and where to split one group. Not thread-safe. */

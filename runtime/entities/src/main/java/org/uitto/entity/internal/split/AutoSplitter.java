@@ -10,10 +10,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.GroupLayout;
+import org.uitto.entity.internal.layout.GroupLayout;
+import org.uitto.entity.internal.layout.SliceRange;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.split.AutoSplitPolicy.Decision;
-import org.uitto.entity.internal.storage.SliceRange;
 
 /**
  * Splits the groups of an entity type that this node leads when they stay too large or too busy. Like automatic leader

@@ -2,8 +2,8 @@ package org.uitto.entity.internal.split;
 
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.layout.SliceRange;
 import org.uitto.entity.internal.storage.EntityTable;
-import org.uitto.entity.internal.storage.SliceRange;
 
 /** The size and the load of this node's replica of one group. Written by the replica, and read by the {@link AutoSplitter}. */
 public final class GroupUsage {

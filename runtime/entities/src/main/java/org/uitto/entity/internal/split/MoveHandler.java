@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.GroupLayout;
+import org.uitto.entity.internal.layout.GroupLayout;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.MoveCommand;
 import org.uitto.entity.internal.storage.CopyState;

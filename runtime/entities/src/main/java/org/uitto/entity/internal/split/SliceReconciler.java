@@ -22,14 +22,14 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.backup.internal.SliceOwners;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.GroupLayout;
-import org.uitto.entity.Split;
-import org.uitto.entity.Split.Phase;
+import org.uitto.entity.internal.layout.GroupLayout;
+import org.uitto.entity.internal.layout.SliceRange;
+import org.uitto.entity.internal.layout.Split;
+import org.uitto.entity.internal.layout.Split.Phase;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.MoveCommand;
 import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.entity.internal.routing.SplitCommand.Slices;
-import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.platform.Platform;
 import org.uitto.replicated.Consistency;
 

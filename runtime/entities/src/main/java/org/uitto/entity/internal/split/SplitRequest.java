@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.EntityGroup;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.GroupLayout;
-import org.uitto.entity.Split;
+import org.uitto.entity.internal.layout.GroupLayout;
+import org.uitto.entity.internal.layout.SliceRange;
+import org.uitto.entity.internal.layout.Split;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.routing.SplitCommand;
-import org.uitto.entity.internal.storage.SliceRange;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.text.internal.Durations;
 

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.layout.SliceRange;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.store.internal.KeyValueStore;
 import org.uitto.store.internal.StoreException;

@@ -7,6 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityPage;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.layout.SliceRange;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.FailedEntities.Failure;
 import org.uitto.store.internal.StoreView;

@@ -1,6 +1,7 @@
 package org.uitto.entity.internal.storage;
 
 import org.jspecify.annotations.Nullable;
+import org.uitto.entity.internal.layout.SliceRange;
 import org.uitto.store.internal.KeyValueStore;
 
 /** The views in a {@link DiskStore}, whose rows are written together with the entities. Called by the tasks of the working copy. */

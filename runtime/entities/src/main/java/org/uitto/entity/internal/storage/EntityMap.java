@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.layout.SliceRange;
 
 /**
  * A persistent map from slice and entity id to values. An update shares all but a few nodes with the previous version.

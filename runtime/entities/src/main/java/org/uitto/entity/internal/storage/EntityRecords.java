@@ -3,6 +3,7 @@ package org.uitto.entity.internal.storage;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityPage;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.layout.SliceRange;
 import org.uitto.replicated.FailedEntities.Failure;
 import scala.collection.immutable.TreeMap;
 

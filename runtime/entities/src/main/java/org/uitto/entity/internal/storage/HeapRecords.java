@@ -5,6 +5,7 @@ import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityPage;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.layout.SliceRange;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.FailedEntities.Failure;
 import scala.collection.immutable.TreeMap;

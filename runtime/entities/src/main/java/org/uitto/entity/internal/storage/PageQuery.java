@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.uitto.entity.EntityPage;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.layout.SliceRange;
 
 /**
  * A request for a page of ids. The page has fewer than {@code limit} if the ids are long, because a remote reply is limited in size.

@@ -3,6 +3,7 @@ package org.uitto.entity.internal.storage;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.layout.SliceRange;
 
 /** A number for each slice. Immutable; an update copies one row of slices. */
 final class SliceCounts {

@@ -8,8 +8,9 @@ import com.esotericsoftware.kryo.serializers.ImmutableSerializer;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.uitto.entity.Split;
-import org.uitto.entity.Split.Phase;
+import org.uitto.entity.internal.layout.MoveDetails;
+import org.uitto.entity.internal.layout.Split;
+import org.uitto.entity.internal.layout.Split.Phase;
 import org.uitto.kryo.KryoLimits;
 
 /**

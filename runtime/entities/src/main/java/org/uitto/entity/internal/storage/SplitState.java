@@ -2,7 +2,7 @@ package org.uitto.entity.internal.storage;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.uitto.entity.Split;
+import org.uitto.entity.internal.layout.Split;
 
 /**
  * The part of a group's state that concerns splits.

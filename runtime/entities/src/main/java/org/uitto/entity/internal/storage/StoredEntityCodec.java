@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
+import org.uitto.entity.internal.layout.SliceRange;
 import org.uitto.entity.internal.release.RecordRewriter;
 import org.uitto.entity.internal.release.RewritableRecords;
 import org.uitto.entity.internal.release.RewriteFindings;

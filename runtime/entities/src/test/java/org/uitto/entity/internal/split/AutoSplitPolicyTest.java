@@ -13,7 +13,7 @@ import java.util.List;
 import org.apache.pekko.ConfigurationException;
 import org.junit.jupiter.api.Test;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.internal.storage.SliceRange;
+import org.uitto.entity.internal.layout.SliceRange;
 
 class AutoSplitPolicyTest {
     private static final Duration SECOND = Duration.ofSeconds(1);

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.uitto.entity.EntityPage;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Purse;
+import org.uitto.entity.internal.layout.SliceRange;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;

@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.SimulatedDisk.DiskCopy;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.invariants.RaftInvariants;
+import org.uitto.testkit.internal.world.SimulatedDisk.DiskCopy;
+import org.uitto.testkit.internal.world.World;
 
 /**
  * Limits data loss in a run to what every group can tolerate: a majority must keep everything that it ever stored.

@@ -1,8 +1,8 @@
 package org.uitto.testkit.internal.cluster;
 
-import org.uitto.testkit.LinearizabilityVerdict;
 import org.uitto.testkit.Story;
 import org.uitto.testkit.TestKitFailure;
+import org.uitto.testkit.internal.history.LinearizabilityVerdict;
 
 /** A bug found in a replicated actor, with a message for its author. */
 public final class DetectedBug extends AssertionError {

@@ -20,12 +20,12 @@ import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.role.internal.RaftSettings;
-import org.uitto.testkit.Coverage;
-import org.uitto.testkit.SimulatedSystem;
 import org.uitto.testkit.Story;
-import org.uitto.testkit.World;
+import org.uitto.testkit.internal.invariants.Coverage;
 import org.uitto.testkit.internal.invariants.RaftInvariants;
 import org.uitto.testkit.internal.support.InjectedBug;
+import org.uitto.testkit.internal.world.SimulatedSystem;
+import org.uitto.testkit.internal.world.World;
 
 /** A simulated cluster whose nodes host an application's entity types, and one client. */
 public class EntityTypesCluster extends SimulatedCluster {

@@ -14,16 +14,16 @@ import org.uitto.log.NodeId;
 import org.uitto.node.NodeHub;
 import org.uitto.replicated.internal.protocol.ReplicaInput.RequestTransfer;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
-import org.uitto.testkit.Coverage;
-import org.uitto.testkit.DiskConditions;
-import org.uitto.testkit.NetworkConditions;
-import org.uitto.testkit.SimulatedDisk;
-import org.uitto.testkit.SimulatedNetwork.Link;
 import org.uitto.testkit.Story;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.CrashableNode.CrashPolicy;
+import org.uitto.testkit.internal.invariants.Coverage;
 import org.uitto.testkit.internal.support.Fault;
 import org.uitto.testkit.internal.support.InjectedBug;
+import org.uitto.testkit.internal.world.DiskConditions;
+import org.uitto.testkit.internal.world.NetworkConditions;
+import org.uitto.testkit.internal.world.SimulatedDisk;
+import org.uitto.testkit.internal.world.SimulatedNetwork.Link;
+import org.uitto.testkit.internal.world.World;
 
 /**
  * Injects and heals the faults of one run, whether planned, random or scripted, and records them for the sequence

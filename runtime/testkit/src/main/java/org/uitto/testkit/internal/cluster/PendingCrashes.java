@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.uitto.log.NodeId;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.support.Fault;
+import org.uitto.testkit.internal.world.World;
 
 /** The scheduled crashes that wait for their node to reach a crash point. */
 final class PendingCrashes {

@@ -16,7 +16,7 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.GroupStatus;
 import org.uitto.testkit.Story;
-import org.uitto.testkit.World;
+import org.uitto.testkit.internal.world.World;
 
 /** Moves replicas between nodes during a run, using the production balancer to plan and execute the moves. */
 public final class RebalanceDriver {

@@ -15,9 +15,9 @@ import org.uitto.log.Configuration;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus.Role;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.DetectedBug.Kind;
 import org.uitto.testkit.internal.support.StateCorruptor;
+import org.uitto.testkit.internal.world.World;
 
 /** Polls the status of a run's replicas, and checks that replicas at the same applied index have the same state. */
 public final class ReplicaMonitor {

@@ -23,12 +23,11 @@ import org.uitto.node.Contact;
 import org.uitto.platform.Platform;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.internal.RoleObserver;
-import org.uitto.testkit.Coverage;
-import org.uitto.testkit.RaftSimulation;
-import org.uitto.testkit.SimulatedSystem;
-import org.uitto.testkit.World;
+import org.uitto.testkit.internal.invariants.Coverage;
 import org.uitto.testkit.internal.invariants.RaftInvariants;
 import org.uitto.testkit.internal.invariants.SnapshotFileInvariants;
+import org.uitto.testkit.internal.world.SimulatedSystem;
+import org.uitto.testkit.internal.world.World;
 
 /** Production nodes and clients on simulated machines, disks and network. A subclass chooses what the nodes host, and adds checks for it. */
 public class SimulatedCluster {
@@ -236,11 +235,10 @@ public class SimulatedCluster {
     }
 
     /** Collects the statistics of the run. */
-    public final RaftSimulation.Report report(
-            Map<?, Integer> faults, int operationCount, boolean isUndecided, Coverage coverage) {
+    public final RunReport report(Map<?, Integer> faults, int operationCount, boolean isUndecided, Coverage coverage) {
         Map<String, Integer> named = new TreeMap<>();
         faults.forEach((fault, count) -> named.put(fault.toString(), count));
-        return new RaftSimulation.Report(
+        return new RunReport(
                 world.seed(),
                 world.trace().hash(),
                 world.steps(),

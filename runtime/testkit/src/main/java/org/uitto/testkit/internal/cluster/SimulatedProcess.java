@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.uitto.Raft;
 import org.uitto.backup.EntityLayoutReader;
 import org.uitto.backup.internal.SliceOwners;
-import org.uitto.entity.BackupLayoutReader;
+import org.uitto.entity.internal.host.BackupLayoutReader;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.split.SliceReconciler;
 import org.uitto.internal.admin.AdminClient;
@@ -44,9 +44,9 @@ import org.uitto.store.internal.Stores;
 import org.uitto.store.internal.snapshot.SnapshotDisk;
 import org.uitto.store.internal.snapshot.SnapshotFolders;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.SimulatedNode;
 import org.uitto.testkit.internal.store.SimulatedStoreProvider;
 import org.uitto.testkit.internal.support.LogSilencer;
+import org.uitto.testkit.internal.world.SimulatedNode;
 
 /** One incarnation of a simulated node or client: a production {@link Raft} and its environment. Its actors have one root, so they pause and crash together. */
 public final class SimulatedProcess implements NodeEnvironment, ActorWatcher {

@@ -28,9 +28,9 @@ import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.ChangeReply;
 import org.uitto.role.internal.RaftSettings;
 import org.uitto.role.internal.RoleObserver;
-import org.uitto.testkit.SimulatedSystem;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.invariants.RaftInvariants;
+import org.uitto.testkit.internal.world.SimulatedSystem;
+import org.uitto.testkit.internal.world.World;
 
 /** A simulated cluster whose nodes run one replicated actor. */
 public final class SingleGroupCluster extends SimulatedCluster {

@@ -29,10 +29,10 @@ import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
-import org.uitto.testkit.SimulatedNode;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.support.LogSilencer;
 import org.uitto.testkit.internal.support.ValueFormatter;
+import org.uitto.testkit.internal.world.SimulatedNode;
+import org.uitto.testkit.internal.world.World;
 import scala.runtime.BoxedUnit;
 
 /**

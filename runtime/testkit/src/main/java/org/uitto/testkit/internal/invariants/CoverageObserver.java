@@ -21,7 +21,6 @@ import org.uitto.role.internal.RaftInput.LogChanged;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
 import org.uitto.role.internal.RaftInput.SnapshotChanged;
 import org.uitto.role.internal.RaftInput.TransferLeadership;
-import org.uitto.testkit.Coverage;
 
 /** Records the decisions of one node in a {@link Coverage}. */
 public final class CoverageObserver implements NodeObserver {

@@ -29,9 +29,9 @@ import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.log.store.LogNotice.Persisted;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
-import org.uitto.testkit.SimulatedFault;
 import org.uitto.testkit.internal.invariants.ReconfigurationInvariants.InvariantSink;
 import org.uitto.testkit.internal.support.SimulatedCorruption;
+import org.uitto.testkit.internal.world.SimulatedFault;
 
 /**
  * Checks the transitions and messages of one incarnation of a node, in particular that no message depends on state that

@@ -20,8 +20,8 @@ import org.uitto.role.internal.RoleObserver;
 import org.uitto.store.internal.snapshot.FileChecksum;
 import org.uitto.store.internal.snapshot.SnapshotFolders;
 import org.uitto.store.internal.snapshot.SnapshotManifest;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.support.SimulatedStoreFiles;
+import org.uitto.testkit.internal.world.World;
 
 /** Checks that a log adopts a snapshot only when its files are durable, and that they exist until the next snapshot is. Observes one start of a replica. */
 public final class SnapshotFileInvariants implements RoleObserver {

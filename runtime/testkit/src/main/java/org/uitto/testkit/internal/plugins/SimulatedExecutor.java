@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
-import org.uitto.testkit.World;
-import org.uitto.testkit.WorldSetup;
+import org.uitto.testkit.internal.world.World;
+import org.uitto.testkit.internal.world.WorldSetup;
 
 /** Runs each mailbox, and every other dispatcher task, as a step of the world. Configured by class name. */
 final class SimulatedExecutor extends ExecutorServiceConfigurator {

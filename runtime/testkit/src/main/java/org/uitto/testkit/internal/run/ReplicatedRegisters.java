@@ -9,8 +9,8 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.Immutable;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.testkit.RegisterModel;
 import org.uitto.testkit.SequentialModel;
+import org.uitto.testkit.internal.history.RegisterModel;
 
 /** The replicated actor of the Raft simulation: string registers that behave like {@link RegisterModel}. */
 public final class ReplicatedRegisters

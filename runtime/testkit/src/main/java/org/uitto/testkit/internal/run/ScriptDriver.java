@@ -7,10 +7,10 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.log.NodeId;
 import org.uitto.testkit.ScriptedRun;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.FaultInjector;
 import org.uitto.testkit.internal.cluster.ReplicaMonitor;
 import org.uitto.testkit.internal.support.StateCorruptor;
+import org.uitto.testkit.internal.world.World;
 
 /** Executes the steps of a script on the simulated cluster. */
 final class ScriptDriver<Command> extends ScriptedRun<Command> {

@@ -18,18 +18,18 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.effect.Decision;
-import org.uitto.testkit.Operation;
 import org.uitto.testkit.SequentialSemantics.Reply;
 import org.uitto.testkit.Story;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.ClusterSettings;
 import org.uitto.testkit.internal.cluster.DetectedBug;
 import org.uitto.testkit.internal.cluster.SingleGroupCluster;
+import org.uitto.testkit.internal.history.Operation;
 import org.uitto.testkit.internal.invariants.CommandInvariants;
 import org.uitto.testkit.internal.invariants.CommandInvariants.Result;
 import org.uitto.testkit.internal.support.SentCommand;
 import org.uitto.testkit.internal.support.ValueComparator;
 import org.uitto.testkit.internal.support.ValueFormatter;
+import org.uitto.testkit.internal.world.World;
 
 /**
  * The clients of one test kit run, and their history. Each runs on its own machine, with a proxy of the replicated

@@ -22,20 +22,12 @@ import org.uitto.replicated.internal.machine.InterceptedBehavior;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.role.internal.RoleObserver;
 import org.uitto.testkit.CommandGenerator;
-import org.uitto.testkit.Coverage;
 import org.uitto.testkit.Faults;
-import org.uitto.testkit.KitSettings;
-import org.uitto.testkit.KitSettings.HandlerChecks;
-import org.uitto.testkit.Operation;
-import org.uitto.testkit.RaftSimulation;
 import org.uitto.testkit.ReplicatedBehaviorTestKit;
 import org.uitto.testkit.ScriptedRun;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.SequentialSemantics;
-import org.uitto.testkit.SimulatedSystem;
-import org.uitto.testkit.SimulationFailure;
 import org.uitto.testkit.Story;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.ClusterSettings;
 import org.uitto.testkit.internal.cluster.DetectedBug;
 import org.uitto.testkit.internal.cluster.DetectedBug.Kind;
@@ -45,19 +37,26 @@ import org.uitto.testkit.internal.cluster.PlannedFault;
 import org.uitto.testkit.internal.cluster.RebalanceDriver;
 import org.uitto.testkit.internal.cluster.ReplicaMonitor;
 import org.uitto.testkit.internal.cluster.RunPlan;
+import org.uitto.testkit.internal.cluster.RunReport;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 import org.uitto.testkit.internal.cluster.SingleGroupCluster;
+import org.uitto.testkit.internal.history.Operation;
+import org.uitto.testkit.internal.invariants.Coverage;
+import org.uitto.testkit.internal.run.KitSettings.HandlerChecks;
 import org.uitto.testkit.internal.support.Fault;
 import org.uitto.testkit.internal.support.InjectedBug;
 import org.uitto.testkit.internal.support.StateCorruptor;
 import org.uitto.testkit.internal.support.ValueComparator;
 import org.uitto.testkit.internal.support.ValueFormatter;
+import org.uitto.testkit.internal.world.SimulatedSystem;
+import org.uitto.testkit.internal.world.SimulationFailure;
+import org.uitto.testkit.internal.world.World;
 
 /**
  * Executes one plan against a user's replicated actor: injects the faults, heals them, waits for convergence, and
  * checks the history.
  *
- * <p>See {@link RaftSimulation} for why the simulation of Raft itself has another driver.
+ * <p>See the laboratory's Raft simulation for why the simulation of Raft itself has another driver.
  */
 final class TestKitRun<Command, Event, State> {
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
@@ -173,7 +172,7 @@ final class TestKitRun<Command, Event, State> {
      *
      * @throws SimulationFailure if it finds a bug
      */
-    RaftSimulation.Report report() {
+    RunReport report() {
         Outcome<Event, State> outcome = run();
         outcome.finding().ifPresent(finding -> {
             throw new SimulationFailure(world, finding);

@@ -11,16 +11,15 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.uitto.testkit.Faults;
-import org.uitto.testkit.KitSettings;
-import org.uitto.testkit.RaftSimulation;
 import org.uitto.testkit.SequentialSemantics;
 import org.uitto.testkit.Story;
 import org.uitto.testkit.TestKitFailure;
 import org.uitto.testkit.TestKitReport;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.DetectedBug;
 import org.uitto.testkit.internal.cluster.RunPlan;
+import org.uitto.testkit.internal.cluster.RunReport;
 import org.uitto.testkit.internal.support.ValueComparator;
+import org.uitto.testkit.internal.world.World;
 
 /** Runs the seeds of a {@code ReplicatedTestKit}, and shrinks and reports the first run that fails. */
 public final class TestKitRunner<Command, Event, State> {
@@ -66,7 +65,7 @@ public final class TestKitRunner<Command, Event, State> {
         return outcome.story();
     }
 
-    public RaftSimulation.Report report(long seed, SequentialSemantics<Command> semantics) {
+    public RunReport report(long seed, SequentialSemantics<Command> semantics) {
         return new TestKitRun<>(settings, plan(seed), semantics).report();
     }
 

@@ -11,9 +11,9 @@ import org.uitto.store.internal.StoreFile;
 import org.uitto.store.internal.StoreFiles;
 import org.uitto.store.internal.StoreProvider;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.SimulatedFault;
-import org.uitto.testkit.SimulatedNode;
-import org.uitto.testkit.World;
+import org.uitto.testkit.internal.world.SimulatedFault;
+import org.uitto.testkit.internal.world.SimulatedNode;
+import org.uitto.testkit.internal.world.World;
 
 /** The stores of one simulated process. Each task runs after a random delay, unless the process has crashed by then. */
 public final class SimulatedStoreProvider implements StoreProvider {

@@ -10,14 +10,15 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Test;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.layout.SliceRange;
 import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.store.internal.StoreException;
 import org.uitto.store.internal.Stores;
-import org.uitto.testkit.SimulationConfig;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.store.SimulatedStoreProvider;
+import org.uitto.testkit.internal.world.SimulationConfig;
+import org.uitto.testkit.internal.world.World;
 
 /** The new group of a split fills its disk store from that of its parent. */
 class StoreOpenerTest {

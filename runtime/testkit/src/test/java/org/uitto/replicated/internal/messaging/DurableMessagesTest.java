@@ -27,8 +27,8 @@ import org.uitto.replicated.ErasureStatus;
 import org.uitto.replicated.MessageStatus.Kind;
 import org.uitto.replicated.MessageStatus.Problem;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.testkit.SimulationConfig;
-import org.uitto.testkit.World;
+import org.uitto.testkit.internal.world.SimulationConfig;
+import org.uitto.testkit.internal.world.World;
 
 /** The failures and limits of durable messages, on a simulated cluster. */
 @Tag("thorough")

@@ -24,7 +24,7 @@ import org.uitto.entity.EntityCommand;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.protocol.ReplicaInput.MemoryReport;
-import org.uitto.testkit.World;
+import org.uitto.testkit.internal.world.World;
 
 /** No limit drops, repeats or reorders a durable message that was accepted. A log entry may have 64 KiB here. */
 @Tag("thorough")

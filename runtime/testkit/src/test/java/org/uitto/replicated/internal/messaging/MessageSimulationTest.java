@@ -20,11 +20,11 @@ import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.testkit.Faults;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.SimulationConfig;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.ClusterSettings;
 import org.uitto.testkit.internal.cluster.RunPlan;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
+import org.uitto.testkit.internal.world.SimulationConfig;
+import org.uitto.testkit.internal.world.World;
 
 /**
  * Checks that each peer has received exactly what each other one has sent it, in order, after crashes, partitions, restarts of all nodes,

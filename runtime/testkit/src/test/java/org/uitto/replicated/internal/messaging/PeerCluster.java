@@ -33,15 +33,15 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.MessageStatus;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.testkit.Coverage;
-import org.uitto.testkit.SimulationConfig;
 import org.uitto.testkit.Story;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.ClusterSettings;
 import org.uitto.testkit.internal.cluster.FaultInjector;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 import org.uitto.testkit.internal.cluster.SimulatedProcess;
+import org.uitto.testkit.internal.invariants.Coverage;
 import org.uitto.testkit.internal.support.InjectedBug;
+import org.uitto.testkit.internal.world.SimulationConfig;
+import org.uitto.testkit.internal.world.World;
 
 /** Simulated nodes that host {@link Peer}s: type A in one group, the ported type B in two, and the actor "solo". The fourth node is a spare. */
 final class PeerCluster extends SimulatedCluster {

@@ -14,9 +14,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.uitto.log.NodeId;
 import org.uitto.testkit.Faults;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.SimulationConfig;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.RunPlan;
+import org.uitto.testkit.internal.world.SimulationConfig;
+import org.uitto.testkit.internal.world.World;
 
 /**
  * Adds a type, splits it, removes it, retires it and adds it again, each during faults. Every node must be ready after each release, and the new

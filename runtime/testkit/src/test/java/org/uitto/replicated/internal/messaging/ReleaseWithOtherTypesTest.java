@@ -40,9 +40,9 @@ import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ErasureStatus;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.Retirement;
-import org.uitto.testkit.SimulatedDisk;
-import org.uitto.testkit.SimulationConfig;
-import org.uitto.testkit.World;
+import org.uitto.testkit.internal.world.SimulatedDisk;
+import org.uitto.testkit.internal.world.SimulationConfig;
+import org.uitto.testkit.internal.world.World;
 
 /** Rolling updates that add and remove entity types and actors, on a simulated cluster. */
 @Tag("thorough")

@@ -27,8 +27,8 @@ import org.uitto.log.store.internal.ManifestPrefix;
 import org.uitto.log.store.internal.OwnedFiles;
 import org.uitto.store.internal.StoreException;
 import org.uitto.store.internal.StoreFile;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.support.SimulatedStoreFiles;
+import org.uitto.testkit.internal.world.World;
 
 /** Tests the transfer and deletion of snapshot files between two storages, on simulated time and disks. */
 class SnapshotFileRetentionTest {

@@ -20,9 +20,9 @@ import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.invariants.CommandInvariants;
 import org.uitto.testkit.internal.invariants.CommandInvariants.Result;
+import org.uitto.testkit.internal.world.World;
 
 /** Sends the commands and reads of the first phase, and checks their outcomes against the committed logs. */
 final class ChainRequests {

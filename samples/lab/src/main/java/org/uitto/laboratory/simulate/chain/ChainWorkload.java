@@ -40,10 +40,10 @@ import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.machine.InterceptedBehavior;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.SimulationConfig;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.SimulatedProcess;
 import org.uitto.testkit.internal.invariants.CommandInvariants;
+import org.uitto.testkit.internal.world.SimulationConfig;
+import org.uitto.testkit.internal.world.World;
 
 /** Runs {@link HashChain} entities. The first phase is checked against the committed logs, and the second by {@link LedgerChecker} and an event reader. */
 public final class ChainWorkload implements Workload {

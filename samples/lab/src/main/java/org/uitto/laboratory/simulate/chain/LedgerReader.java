@@ -9,7 +9,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.entity.EntityEvent;
-import org.uitto.entity.GroupLayout;
+import org.uitto.entity.internal.layout.GroupLayout;
 import org.uitto.events.EventEnvelope;
 import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
@@ -23,9 +23,9 @@ import org.uitto.node.ReplicaAddress;
 import org.uitto.replicated.internal.events.EventPageSource;
 import org.uitto.replicated.internal.events.LocalFirstEventPages;
 import org.uitto.replicated.internal.events.LocalFirstEventPages.PagesSetup;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 import org.uitto.testkit.internal.cluster.SimulatedProcess;
+import org.uitto.testkit.internal.world.World;
 
 /**
  * Reads the events of a {@link HashChain} with a real stream, as a projection does: after an error it resumes from its stored offset, or from

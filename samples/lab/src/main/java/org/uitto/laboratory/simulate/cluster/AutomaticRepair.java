@@ -15,7 +15,7 @@ import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.World;
+import org.uitto.testkit.internal.world.World;
 
 /** An action in which the operator only turns on automatic balancing. All machines join under faults, and then one is lost. Machine i is in zone i mod 3. */
 final class AutomaticRepair {

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.uitto.entity.Split;
+import org.uitto.entity.internal.layout.Split;
 import org.uitto.log.NodeId;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.World;
+import org.uitto.testkit.internal.world.World;
 
 /**
  * Decides when requests are sent, and by which process. In the first phase, all nodes send bursts, mostly when an operation or a stage of a split

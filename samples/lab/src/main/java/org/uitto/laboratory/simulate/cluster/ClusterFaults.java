@@ -13,13 +13,13 @@ import org.uitto.log.Configuration;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.testkit.NetworkConditions;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.SimulatedNetwork;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.PlannedFault;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 import org.uitto.testkit.internal.support.Fault;
+import org.uitto.testkit.internal.world.NetworkConditions;
+import org.uitto.testkit.internal.world.SimulatedNetwork;
+import org.uitto.testkit.internal.world.World;
 
 /** Injects faults into a {@link ClusterSimulation}. A stage of a split may last only milliseconds, so faults follow its start. */
 public final class ClusterFaults {

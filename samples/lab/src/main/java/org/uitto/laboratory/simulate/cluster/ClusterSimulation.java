@@ -3,9 +3,9 @@ package org.uitto.laboratory.simulate.cluster;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Consumer;
-import org.uitto.testkit.RaftSimulation;
-import org.uitto.testkit.SimulationFailure;
-import org.uitto.testkit.World;
+import org.uitto.testkit.internal.cluster.RunReport;
+import org.uitto.testkit.internal.world.SimulationFailure;
+import org.uitto.testkit.internal.world.World;
 
 /** One run of a cluster: first {@link ConcurrentOperations}, and then the {@link SimulatedOperator} on the same nodes, data and backups. The setup may omit either. */
 public final class ClusterSimulation {
@@ -21,7 +21,7 @@ public final class ClusterSimulation {
      * @param action performs one action of the second phase
      * @throws SimulationFailure at the first violation, with the steps that led to it
      */
-    public static RaftSimulation.Report run(EntityCluster cluster, Consumer<SimulatedOperator> action) {
+    public static RunReport run(EntityCluster cluster, Consumer<SimulatedOperator> action) {
         World world = cluster.world();
         ClusterSetup setup = cluster.setup();
         world.trace().keepLast(TRACE_LINES);

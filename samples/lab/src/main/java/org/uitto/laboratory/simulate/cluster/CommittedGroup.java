@@ -24,8 +24,8 @@ import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.role.internal.RoleObserver;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.invariants.RaftInvariants;
+import org.uitto.testkit.internal.world.World;
 
 /**
  * One group as its committed log defines it. It reads each entry from the log of the first node that commits it, and so

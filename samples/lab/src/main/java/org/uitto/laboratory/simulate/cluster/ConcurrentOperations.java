@@ -11,12 +11,12 @@ import org.uitto.entity.EntityGroup;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.RebuildReport;
 import org.uitto.entity.SimulatedEntityType;
-import org.uitto.entity.Split;
+import org.uitto.entity.internal.layout.Split;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.World;
+import org.uitto.testkit.internal.world.World;
 
 /** The first phase of a {@link ClusterSimulation}: {@linkplain Operation operations} overlap under load and faults, while the logs are checked. */
 final class ConcurrentOperations {

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import org.uitto.core.RoleState;
 import org.uitto.core.Transition;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.GroupLayout;
 import org.uitto.entity.SimulatedEntityType;
+import org.uitto.entity.internal.layout.GroupLayout;
 import org.uitto.internal.hosting.ReplicaInstrumentation;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.internal.types.HostedType;
@@ -32,16 +32,16 @@ import org.uitto.log.internal.LogView;
 import org.uitto.platform.Platform;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.internal.RoleObserver;
-import org.uitto.testkit.Coverage;
-import org.uitto.testkit.RaftSimulation;
-import org.uitto.testkit.SimulationConfig;
 import org.uitto.testkit.Story;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.ClusterSettings;
 import org.uitto.testkit.internal.cluster.FaultInjector;
+import org.uitto.testkit.internal.cluster.RunReport;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 import org.uitto.testkit.internal.cluster.SimulatedProcess;
+import org.uitto.testkit.internal.invariants.Coverage;
 import org.uitto.testkit.internal.support.InjectedBug;
+import org.uitto.testkit.internal.world.SimulationConfig;
+import org.uitto.testkit.internal.world.World;
 
 /** The machines of a {@link ClusterSimulation}, which host the entity type of a {@link Workload}, and the parts that all phases share. */
 public final class EntityCluster extends SimulatedCluster {
@@ -131,7 +131,7 @@ public final class EntityCluster extends SimulatedCluster {
         return faults;
     }
 
-    RaftSimulation.Report report() {
+    RunReport report() {
         return report(counts, workload.requestCount(), false, coverage);
     }
 

@@ -12,8 +12,8 @@ import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.log.internal.LogView;
 import org.uitto.role.internal.RoleObserver;
-import org.uitto.testkit.SimulatedFault;
-import org.uitto.testkit.World;
+import org.uitto.testkit.internal.world.SimulatedFault;
+import org.uitto.testkit.internal.world.World;
 
 /**
  * Tracks the log history of each replica. Every bootstrap, restore and recovery starts a history, which this class

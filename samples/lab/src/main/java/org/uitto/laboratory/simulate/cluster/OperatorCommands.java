@@ -22,7 +22,7 @@ import org.uitto.balance.BalanceGoal;
 import org.uitto.balance.Balancing;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.GroupLayout;
+import org.uitto.entity.internal.layout.GroupLayout;
 import org.uitto.history.EventPage;
 import org.uitto.laboratory.internal.Folders;
 import org.uitto.log.Configuration;

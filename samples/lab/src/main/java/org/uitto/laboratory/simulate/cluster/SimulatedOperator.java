@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.GroupLayout;
-import org.uitto.entity.Split;
+import org.uitto.entity.internal.layout.GroupLayout;
+import org.uitto.entity.internal.layout.Split;
 import org.uitto.laboratory.simulate.cluster.OperatorCommands.Backup;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
@@ -19,10 +19,10 @@ import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
-import org.uitto.testkit.DiskConditions;
-import org.uitto.testkit.NetworkConditions;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.World;
+import org.uitto.testkit.internal.world.DiskConditions;
+import org.uitto.testkit.internal.world.NetworkConditions;
+import org.uitto.testkit.internal.world.World;
 
 /**
  * The second phase of a {@link ClusterSimulation}. Each action starts and ends with a healthy group whose members are the only nodes that are

@@ -9,11 +9,11 @@ import java.util.function.Consumer;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityGroup;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.GroupLayout;
-import org.uitto.entity.Split;
+import org.uitto.entity.internal.layout.GroupLayout;
+import org.uitto.entity.internal.layout.Split;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
-import org.uitto.testkit.World;
+import org.uitto.testkit.internal.world.World;
 
 /**
  * Checks the ownership of slices against the committed logs of all groups. Only a committed event can change it, and each

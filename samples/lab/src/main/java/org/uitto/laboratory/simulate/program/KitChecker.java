@@ -22,7 +22,7 @@ import org.uitto.laboratory.simulate.program.Values.View;
 import org.uitto.replicated.SentMessage;
 import org.uitto.testkit.ReplicatedBehaviorTestKit;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.World;
+import org.uitto.testkit.internal.world.World;
 import org.uitto.testkit.persistence.EventSourcedBehaviorTestKit;
 
 /** Runs generated commands in the unit test kits, and compares their events, messages and replies with the {@link ReferenceModel}. */

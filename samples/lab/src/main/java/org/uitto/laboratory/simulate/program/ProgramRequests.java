@@ -30,7 +30,7 @@ import org.uitto.laboratory.simulate.program.Values.View;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.IdempotentRef;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.World;
+import org.uitto.testkit.internal.world.World;
 
 /** Sends generated commands, repeats those with keys, and records every outcome. */
 final class ProgramRequests {

@@ -47,9 +47,9 @@ import org.uitto.laboratory.simulate.program.Values.View;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.MessageStatus;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.DetectedBug;
 import org.uitto.testkit.internal.cluster.SimulatedProcess;
+import org.uitto.testkit.internal.world.World;
 
 /** Runs a generated {@link Program}, in the cluster and in the unit test kits, and compares the results with the {@link ReferenceModel}. */
 public final class ProgramWorkload implements Workload {

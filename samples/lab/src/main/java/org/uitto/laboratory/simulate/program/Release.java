@@ -26,7 +26,7 @@ import org.uitto.laboratory.simulate.program.Values.Entry;
 import org.uitto.laboratory.simulate.program.Values.Kind;
 import org.uitto.laboratory.simulate.program.Values.State;
 import org.uitto.laboratory.simulate.program.Values.View;
-import org.uitto.testkit.SimulationConfig;
+import org.uitto.testkit.internal.world.SimulationConfig;
 
 /** A release of the application. It runs in an actor system of its own, with its own version of {@link VersionedState}. */
 public final class Release {

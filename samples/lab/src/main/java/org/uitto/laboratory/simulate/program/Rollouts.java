@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.uitto.entity.Split;
-import org.uitto.entity.Split.Phase;
+import org.uitto.entity.internal.layout.Split;
+import org.uitto.entity.internal.layout.Split.Phase;
 import org.uitto.laboratory.simulate.cluster.Draws;
 import org.uitto.laboratory.simulate.cluster.EntityCluster;
 import org.uitto.laboratory.simulate.cluster.EntityProcess;
@@ -33,8 +33,8 @@ import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.SimulatedSystem;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
+import org.uitto.testkit.internal.world.SimulatedSystem;
 
 /** Draws the releases of a program, and deploys them as docs/operate/releases.md says: one node at a time, each when the one before it is ready. */
 final class Rollouts {

@@ -44,9 +44,9 @@ import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.part.TransactionCounters;
 import org.uitto.replicated.internal.part.TransactionScope;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.SimulatedNetwork;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.SimulatedProcess;
+import org.uitto.testkit.internal.world.SimulatedNetwork;
+import org.uitto.testkit.internal.world.World;
 
 /**
  * Sends generated transactions among the other commands, repeats those with keys, and records every outcome.

@@ -26,8 +26,8 @@ import org.uitto.laboratory.simulate.program.Values.State;
 import org.uitto.laboratory.simulate.program.Values.View;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
+import org.uitto.testkit.internal.world.World;
 
 /**
  * The unique constraints of a {@link Cart}, and their reference model. An {@code ADD} takes one of a few <em>seats</em> until its entity's next event, so

@@ -39,8 +39,8 @@ import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.ViewStatus;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
+import org.uitto.testkit.internal.world.World;
 
 /** Queries the views during a run, from the client and the nodes, and compares each answer with the states of the {@link ReferenceModel}. */
 final class ViewChecker {

@@ -7,11 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.uitto.testkit.ClientHistory;
-import org.uitto.testkit.Operation;
-import org.uitto.testkit.Operation.Outcome;
-import org.uitto.testkit.RegisterModel.Input;
 import org.uitto.testkit.SeededRandom;
+import org.uitto.testkit.internal.history.Operation;
+import org.uitto.testkit.internal.history.Operation.Outcome;
+import org.uitto.testkit.internal.history.RegisterModel.Input;
 
 /** Runs the simulation of a {@link ClientHistory} and records the operations of its clients. */
 public final class ClientHistoryRecorder {

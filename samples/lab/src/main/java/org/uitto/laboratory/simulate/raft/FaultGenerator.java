@@ -6,15 +6,15 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.uitto.log.NodeId;
 import org.uitto.role.internal.RaftInput;
-import org.uitto.testkit.NetworkConditions;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.CrashableNode.CrashPolicy;
 import org.uitto.testkit.internal.cluster.FaultInjector;
 import org.uitto.testkit.internal.cluster.FaultMix;
 import org.uitto.testkit.internal.cluster.PlannedFault;
 import org.uitto.testkit.internal.cluster.SingleGroupCluster;
 import org.uitto.testkit.internal.support.Fault;
+import org.uitto.testkit.internal.world.NetworkConditions;
+import org.uitto.testkit.internal.world.World;
 
 /**
  * Generates the random faults of one Raft simulation: their kinds, frequency and times. Each run has its own mix,

@@ -13,31 +13,30 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.role.internal.RoleObserver;
-import org.uitto.testkit.Coverage;
-import org.uitto.testkit.History;
-import org.uitto.testkit.LinearizabilityChecker;
-import org.uitto.testkit.Operation;
-import org.uitto.testkit.RaftSimulation;
-import org.uitto.testkit.RaftSimulation.Report;
-import org.uitto.testkit.RegisterModel;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.SimulatedSystem;
-import org.uitto.testkit.SimulationConfig;
-import org.uitto.testkit.SimulationFailure;
 import org.uitto.testkit.Story;
 import org.uitto.testkit.TestKitFailure;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.ClusterSettings;
 import org.uitto.testkit.internal.cluster.DetectedBug;
 import org.uitto.testkit.internal.cluster.FaultInjector;
 import org.uitto.testkit.internal.cluster.ReplicaMonitor;
 import org.uitto.testkit.internal.cluster.RunPlan;
+import org.uitto.testkit.internal.cluster.RunReport;
 import org.uitto.testkit.internal.cluster.SingleGroupCluster;
+import org.uitto.testkit.internal.history.History;
+import org.uitto.testkit.internal.history.LinearizabilityChecker;
+import org.uitto.testkit.internal.history.Operation;
+import org.uitto.testkit.internal.history.RegisterModel;
+import org.uitto.testkit.internal.invariants.Coverage;
 import org.uitto.testkit.internal.run.ReplicatedRegisters;
 import org.uitto.testkit.internal.run.Shrinker;
 import org.uitto.testkit.internal.support.InjectedBug;
 import org.uitto.testkit.internal.support.StateCorruptor;
 import org.uitto.testkit.internal.support.ValueFormatter;
+import org.uitto.testkit.internal.world.SimulatedSystem;
+import org.uitto.testkit.internal.world.SimulationConfig;
+import org.uitto.testkit.internal.world.SimulationFailure;
+import org.uitto.testkit.internal.world.World;
 import org.uitto.text.internal.Durations;
 
 /** One run of {@link RaftSimulation}. */
@@ -73,7 +72,7 @@ public final class RaftRun {
             RunPlan plan,
             Optional<DetectedBug> finding,
             Story story,
-            @Nullable Report report) implements Shrinker.Run {}
+            @Nullable RunReport report) implements Shrinker.Run {}
 
     private RaftRun(
             RandomPlan plan, InjectedBug bug, Function<World, RunSetup> setup, FaultGenerator.Intensity intensity) {
@@ -97,7 +96,7 @@ public final class RaftRun {
         this.history = new History<>(world::nowNanos);
     }
 
-    public static Report run(long seed, InjectedBug bug) {
+    public static RunReport run(long seed, InjectedBug bug) {
         return generated(seed, bug).run(0);
     }
 
@@ -105,7 +104,7 @@ public final class RaftRun {
         return new RaftRun(RandomPlan.of(seed), bug, RunSetup::generate, FaultGenerator.Intensity.FIERCE);
     }
 
-    public static Report check(long seed, InjectedBug bug) {
+    public static RunReport check(long seed, InjectedBug bug) {
         Outcome generated = generated(seed, bug).outcome();
         if (generated.report() != null) {
             return generated.report();
@@ -136,9 +135,9 @@ public final class RaftRun {
     }
 
     /** Runs a seed, and then repeats the plan that it generated. */
-    public static List<Report> runTwice(long seed) {
+    public static List<RunReport> runTwice(long seed) {
         RaftRun generated = generated(seed, InjectedBug.NONE);
-        Report report = generated.run(0);
+        RunReport report = generated.run(0);
         return List.of(
                 report, repeat(generated.generatedPlan(), InjectedBug.NONE).run(0));
     }
@@ -151,12 +150,12 @@ public final class RaftRun {
      */
     static Recorded record(long seed, int operations, Function<World, RunSetup> setup) {
         RaftRun simulation = new RaftRun(RandomPlan.of(seed), InjectedBug.NONE, setup, FaultGenerator.Intensity.MILD);
-        Report report = simulation.run(operations);
+        RunReport report = simulation.run(operations);
         return new Recorded(report, simulation.history.operations());
     }
 
     /** The report and client history of a run. */
-    record Recorded(Report report, List<Operation<RegisterModel.Input, String>> operations) {}
+    record Recorded(RunReport report, List<Operation<RegisterModel.Input, String>> operations) {}
 
     private static SimulationConfig config(String testSerialization) {
         return SimulationConfig.of(
@@ -209,7 +208,7 @@ public final class RaftRun {
 
     private Outcome outcome() {
         try {
-            Report report = run(0);
+            RunReport report = run(0);
             return new Outcome(generatedPlan(), Optional.empty(), story, report);
         } catch (SimulationFailure e) {
             DetectedBug finding = DetectedBug.in(e);
@@ -218,7 +217,7 @@ public final class RaftRun {
         }
     }
 
-    private Report run(int operations) {
+    private RunReport run(int operations) {
         try {
             return execute(operations);
         } catch (DetectedBug e) {
@@ -227,7 +226,7 @@ public final class RaftRun {
     }
 
     @SuppressWarnings("ReferenceEquality") // NONE is a single instance.
-    private Report execute(int operations) {
+    private RunReport execute(int operations) {
         world.trace().keepLast(200);
         readsOnNodes = operations == 0
                 && bug == InjectedBug.NONE
@@ -307,7 +306,7 @@ public final class RaftRun {
         }
     }
 
-    private Report report(boolean undecided) {
+    private RunReport report(boolean undecided) {
         return cluster.report(faults.counts(), history.operations().size(), undecided, coverage);
     }
 }

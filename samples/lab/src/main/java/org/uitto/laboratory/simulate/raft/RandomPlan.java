@@ -10,11 +10,11 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.PlannedCommand;
 import org.uitto.testkit.internal.cluster.PlannedFault;
 import org.uitto.testkit.internal.cluster.RunPlan;
 import org.uitto.testkit.internal.support.Fault;
+import org.uitto.testkit.internal.world.World;
 
 /**
  * The plan of a run that generates its faults and commands as it goes. A first run records them. A repeated run

@@ -8,8 +8,8 @@ import java.util.stream.IntStream;
 import org.uitto.log.NodeId;
 import org.uitto.role.internal.RaftSettings;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.ClusterSettings.SessionBounds;
+import org.uitto.testkit.internal.world.World;
 
 /**
  * The random setup of one run, as in swarm testing: each seed has its own cluster size, settings and workload.

@@ -17,13 +17,13 @@ import org.uitto.replicated.ReadToken;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.proxy.ReadOnlyRequest;
-import org.uitto.testkit.History;
-import org.uitto.testkit.RegisterModel;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.Story;
-import org.uitto.testkit.World;
+import org.uitto.testkit.internal.history.History;
+import org.uitto.testkit.internal.history.RegisterModel;
 import org.uitto.testkit.internal.run.ReplicatedRegisters;
 import org.uitto.testkit.internal.support.ValueFormatter;
+import org.uitto.testkit.internal.world.World;
 
 /** A client of the register store. It sends one operation at a time through a proxy, and records the results. */
 public final class SimulatedClient {

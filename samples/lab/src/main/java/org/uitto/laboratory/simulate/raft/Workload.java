@@ -2,14 +2,14 @@ package org.uitto.laboratory.simulate.raft;
 
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.uitto.testkit.RegisterModel;
-import org.uitto.testkit.RegisterModel.Append;
-import org.uitto.testkit.RegisterModel.Cas;
-import org.uitto.testkit.RegisterModel.Delete;
-import org.uitto.testkit.RegisterModel.Get;
-import org.uitto.testkit.RegisterModel.Input;
-import org.uitto.testkit.RegisterModel.Put;
 import org.uitto.testkit.SeededRandom;
+import org.uitto.testkit.internal.history.RegisterModel;
+import org.uitto.testkit.internal.history.RegisterModel.Append;
+import org.uitto.testkit.internal.history.RegisterModel.Cas;
+import org.uitto.testkit.internal.history.RegisterModel.Delete;
+import org.uitto.testkit.internal.history.RegisterModel.Get;
+import org.uitto.testkit.internal.history.RegisterModel.Input;
+import org.uitto.testkit.internal.history.RegisterModel.Put;
 
 /**
  * The operations that one client sends to the registers. No value is written twice.

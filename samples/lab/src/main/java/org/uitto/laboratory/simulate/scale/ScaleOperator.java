@@ -30,7 +30,6 @@ import org.uitto.replicated.TransferOutcome;
 import org.uitto.role.DiskStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.LogStatus;
-import org.uitto.testkit.ScaleSimulation;
 import org.uitto.testkit.internal.cluster.SimulatedProcess;
 
 /**

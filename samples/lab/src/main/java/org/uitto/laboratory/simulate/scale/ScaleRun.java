@@ -18,27 +18,26 @@ import org.uitto.balance.BalanceGoal;
 import org.uitto.core.PeerMessage;
 import org.uitto.core.RoleState;
 import org.uitto.internal.settings.UittoSettings;
+import org.uitto.laboratory.simulate.scale.ScaleSimulation.Failover;
+import org.uitto.laboratory.simulate.scale.ScaleSimulation.ListedNonMember;
+import org.uitto.laboratory.simulate.scale.ScaleSimulation.NonMember;
+import org.uitto.laboratory.simulate.scale.ScaleSimulation.Rebalancing;
+import org.uitto.laboratory.simulate.scale.ScaleSimulation.Report;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.node.NodeHub;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.testkit.ScaleSimulation;
-import org.uitto.testkit.ScaleSimulation.Failover;
-import org.uitto.testkit.ScaleSimulation.ListedNonMember;
-import org.uitto.testkit.ScaleSimulation.NonMember;
-import org.uitto.testkit.ScaleSimulation.Rebalancing;
-import org.uitto.testkit.ScaleSimulation.Report;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.SimulatedSystem;
-import org.uitto.testkit.SimulationConfig;
-import org.uitto.testkit.SimulationFailure;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.ClusterSettings;
 import org.uitto.testkit.internal.cluster.ObservedReplica;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 import org.uitto.testkit.internal.cluster.SimulatedProcess;
 import org.uitto.testkit.internal.run.ReplicatedRegisters;
+import org.uitto.testkit.internal.world.SimulatedSystem;
+import org.uitto.testkit.internal.world.SimulationConfig;
+import org.uitto.testkit.internal.world.SimulationFailure;
+import org.uitto.testkit.internal.world.World;
 
 /**
  * One run of {@link ScaleSimulation}. A real node runs a replica of every group. Here only the nodes that are added during the

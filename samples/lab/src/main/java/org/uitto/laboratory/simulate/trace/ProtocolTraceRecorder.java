@@ -16,21 +16,20 @@ import org.uitto.log.store.LogNotice.Persisted;
 import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftSettings;
 import org.uitto.role.internal.RoleObserver;
-import org.uitto.testkit.DiskConditions;
-import org.uitto.testkit.History;
-import org.uitto.testkit.NetworkConditions;
-import org.uitto.testkit.ProtocolTraceRun;
-import org.uitto.testkit.RegisterModel;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.SimulatedNetwork.Link;
-import org.uitto.testkit.SimulatedSystem;
-import org.uitto.testkit.SimulationConfig;
-import org.uitto.testkit.SimulationFailure;
-import org.uitto.testkit.World;
 import org.uitto.testkit.internal.cluster.SingleGroupCluster;
+import org.uitto.testkit.internal.history.History;
+import org.uitto.testkit.internal.history.RegisterModel;
 import org.uitto.testkit.internal.invariants.NodeObserver;
 import org.uitto.testkit.internal.run.ReplicatedRegisters;
 import org.uitto.testkit.internal.support.InjectedBug;
+import org.uitto.testkit.internal.world.DiskConditions;
+import org.uitto.testkit.internal.world.NetworkConditions;
+import org.uitto.testkit.internal.world.SimulatedNetwork.Link;
+import org.uitto.testkit.internal.world.SimulatedSystem;
+import org.uitto.testkit.internal.world.SimulationConfig;
+import org.uitto.testkit.internal.world.SimulationFailure;
+import org.uitto.testkit.internal.world.World;
 
 /** Runs the simulation of a {@link ProtocolTraceRun} and records its events. */
 public final class ProtocolTraceRecorder {

@@ -19,6 +19,7 @@ import org.uitto.entity.Entity;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.ShardingEnvelope;
 import org.uitto.internal.testing.Seeds;
+import org.uitto.laboratory.simulate.SimulationSearch;
 import org.uitto.laboratory.simulate.chain.HashChain.Command;
 import org.uitto.laboratory.simulate.chain.HashChain.Response;
 import org.uitto.log.NodeId;
@@ -28,7 +29,6 @@ import org.uitto.testkit.Models;
 import org.uitto.testkit.ReplicatedTestKit;
 import org.uitto.testkit.ScriptedRun;
 import org.uitto.testkit.SeededRandom;
-import org.uitto.testkit.SimulationSearch;
 import org.uitto.testkit.TestKitReport;
 import org.uitto.testkit.internal.invariants.CommandInvariants;
 

@@ -12,7 +12,7 @@ import org.uitto.laboratory.simulate.cluster.EntityCluster;
 import org.uitto.laboratory.simulate.cluster.EntityProcess;
 import org.uitto.laboratory.simulate.program.Values.Kind;
 import org.uitto.log.ProtocolVersion;
-import org.uitto.testkit.World;
+import org.uitto.testkit.internal.world.World;
 
 class ProgramRequestsTest {
     /** A run settles only when every request has an outcome. No node is up, so none gets a reply. */

@@ -17,7 +17,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.internal.testing.Seeds;
 import org.uitto.laboratory.simulate.trace.TraceEvent.State;
-import org.uitto.testkit.ProtocolTraceRun;
 import org.uitto.testkit.internal.support.InjectedBug;
 
 /** Tests the protocol trace of a run, and that its validator rejects invalid traces. */

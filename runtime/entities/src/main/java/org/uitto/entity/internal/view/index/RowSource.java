@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.internal.storage.SliceRange;
+import org.uitto.entity.internal.layout.SliceRange;
 import org.uitto.entity.internal.storage.StoredEntityCodec;
 import org.uitto.entity.internal.view.EntityRows;
 import org.uitto.entity.internal.view.ViewKeys;

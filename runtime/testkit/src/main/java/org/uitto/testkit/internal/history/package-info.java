@@ -1,0 +1,5 @@
+/** The histories of clients, and their linearizability check. */
+@NullMarked
+package org.uitto.testkit.internal.history;
+
+import org.jspecify.annotations.NullMarked;

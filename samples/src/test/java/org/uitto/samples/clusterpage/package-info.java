@@ -1,4 +1,0 @@
-@NullMarked
-package org.uitto.samples.clusterpage;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package org.uitto.tools.clusterpage;
+
+import org.jspecify.annotations.NullMarked;

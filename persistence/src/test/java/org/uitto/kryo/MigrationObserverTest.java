@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -359,6 +360,18 @@ final class MigrationObserverTest {
         assertEquals(new Empty(), read(old, removing));
         assertEquals(new Cents(0), read(old, upgraded(after(removing, Cents.class))));
         assertEquals(new Cents(0), read(old, upgraded(after(beforeUpgrade, Cents.class))));
+    }
+
+    @Test
+    void aStoredFactAcceptsARemovalFromBeforeVersion6() throws Exception {
+        StoredValue old = StoredValue.of(release(Euros.class).rest(new Euros(5)));
+        KryoCodec codec = upgraded(release(Cents.class));
+
+        codec.versions()
+                .restore(HexFormat.of().parseHex("01212041434345505445445f52454d4f56414c2032303030206575726ff3"));
+
+        assertEquals(new Cents(0), read(old, codec));
+        assertRefused(old, upgraded(release(Cents.class)), "may have been skipped");
     }
 
     @Test

@@ -34,6 +34,7 @@ import org.uitto.log.Payloads;
 import org.uitto.log.StorageId;
 import org.uitto.log.StorageRecord;
 import org.uitto.log.TermAndVote;
+import org.uitto.log.store.internal.PartMarker;
 
 /** Tests the encoding of journal events. These bytes exist on disks, so a changed encoding needs a new id. */
 class LogLayoutTest {
@@ -116,6 +117,11 @@ class LogLayoutTest {
                         + "03" + "01" + "ab02" + "02"
                         + "02" + "ac02" + "02" + "0d" + "0000000000" + "0000000301414243"
                         + "03" + "ae02" + "01" + "06" + "00000001017f");
+    }
+
+    @Test
+    void thePartMarkerHasAnIdAndNoFields() throws KryoSerializationException {
+        check.golden(new PartMarker(), 840, "00");
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class EventOffsetTest {
@@ -22,6 +23,14 @@ class EventOffsetTest {
                         .map(EventOffset::toString)
                         .toList());
         assertEquals(EventOffset.NONE, EventOffset.parse("0"));
+    }
+
+    /** The texts are from Uitto 0.2, 0.3 and 0.8. */
+    @ParameterizedTest
+    @CsvSource({"30, 30", "30:824172663, 30", "100000000000006:10190:449098074/6:384277038, 100000000000006"})
+    void readsStoredOffsets(String text, long index) {
+        assertEquals(index, EventOffset.parse(text).index());
+        assertEquals(text, EventOffset.parse(text).toString());
     }
 
     @Test

@@ -6,9 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ReadTokenTest {
+    /** The texts are from Uitto 0.2, 0.3 and 0.8. */
+    @ParameterizedTest
+    @CsvSource({"76/24/10, 76", "76/24/10/0824172663/0652899941/062739460, 76", "10186/0449098074, 10186"})
+    void readsStoredTokens(String text, long firstIndex) {
+        assertEquals(firstIndex, ReadToken.parse(text).of(0).index());
+        assertEquals(text, ReadToken.parse(text).toString());
+    }
+
     @Test
     void combinesTheTokensOfSeveralGroups() {
         ReadToken token = ReadToken.ofAll(List.of(new ReadToken(4711), new ReadToken(0), new ReadToken(7)));

@@ -12,6 +12,7 @@ import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,11 +28,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,6 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityInspection;
@@ -52,12 +52,9 @@ import org.uitto.entity.Key;
 import org.uitto.entity.Unique;
 import org.uitto.entity.View;
 import org.uitto.entity.transactions.Transactions;
-import org.uitto.internal.testing.Waiting;
 import org.uitto.kryo.Formerly;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.Removed;
-import org.uitto.log.MembershipChange;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.reach.internal.PortAllocator;
 import org.uitto.replicated.InvalidArgumentException;
 import org.uitto.replicated.ReplicationException.DuplicateKey;
@@ -471,75 +468,56 @@ class RecordsTest {
         assertEquals(2, pointsOf("mixed"));
     }
 
+    /** Sends a step of an update with a key as clients did before protocol version 7, when each step stored its reply. */
+    private <R> R oldStep(
+            String id, String key, int step, String fingerprint, Function<ActorRef<R>, RecordCommand<User>> command) {
+        var ref = sharding.entityRefFor(User.KEY, id)
+                .withIdempotencyKey(
+                        step == 0 ? key : UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8)) + "/" + step);
+        return join(
+                (fingerprint.isEmpty() ? ref : ref.withFingerprint(fingerprint)).ask(command, Duration.ofMinutes(1)));
+    }
+
+    private void oldIncrement(String id, String key, String fingerprint) {
+        RecordCommand.Current<User> read = oldStep(id, key, 0, fingerprint, RecordCommand.Get::new);
+        this.<RecordCommand.Reply<User>>oldStep(
+                id,
+                key,
+                1,
+                fingerprint,
+                replyTo -> new RecordCommand.Replace<>(
+                        read.version(), read.value(), read.value().orElseThrow().plus(1), replyTo));
+    }
+
     @Test
-    @Tag("thorough")
-    void anUpdateFromBeforeTheUpgradeTakesEffectOnce(@TempDir Path folder) {
-        ActorSystem<Void> node = start(
-                Account.class,
-                Map.of(
-                        "uitto.node",
-                        "a",
-                        "uitto.members.a",
-                        "127.0.0.1:" + PortAllocator.next(),
-                        "uitto.data-directory",
-                        folder.toString(),
-                        "uitto.entities.shared-log",
-                        "none",
-                        "uitto.raft.initial-protocol-version",
-                        "6"));
-        try {
-            ClusterSharding.get(node).init(Entity.of(User.KEY, context -> new RecordBehavior<User>(context) {}));
-            BlockingRecords<User> old = Records.of(node, User.KEY).blocking();
-            old.create("a", new User("a", "", 0));
-            assertThrows(
-                    ArithmeticException.class,
-                    () -> old.withIdempotencyKey("later", "add").update("a", RecordsTest::refuse));
-            Supplier<List<Integer>> repeats = () -> Stream.of(
-                            old.withIdempotencyKey("plain").update("a", user -> user.plus(1)),
-                            old.withIdempotencyKey("key", "add").update("a", user -> user.plus(1)),
-                            old.withIdempotencyKey("key", "add").update("a", RecordsTest::refuse))
-                    .map(user -> user.orElseThrow().points())
-                    .toList();
-            assertEquals(List.of(1, 2, 2), repeats.get());
-            Supplier<Optional<User>> putAndDeleted = () -> {
-                old.withIdempotencyKey("put").put("b", new User("b", "", 1));
-                Optional<User> stored = old.get("b");
-                old.delete("b");
-                return stored;
-            };
-            assertEquals(Optional.of(new User("b", "", 1)), putAndDeleted.get());
-            assertEquals(Optional.empty(), putAndDeleted.get());
+    void anUpdateFromBeforeVersion7TakesEffectOnce() {
+        users.create("old", new User("old", "", 0));
+        this.<RecordCommand.Current<User>>oldStep("old", "later", 0, "update add", RecordCommand.Get::new);
+        oldIncrement("old", "plain", "");
+        oldIncrement("old", "key", "update add");
 
-            join(Raft.get(node)
-                    .operations()
-                    .changeMembers(
-                            User.KEY.group(),
-                            MembershipChange.NONE.agreeingOn(ProtocolVersion.SEVENTH),
-                            Duration.ofMinutes(1)));
+        assertEquals(
+                List.of(1, 2, 2, 3),
+                Stream.of(
+                                users.withIdempotencyKey("plain").update("old", user -> user.plus(1)),
+                                users.withIdempotencyKey("key", "add").update("old", user -> user.plus(1)),
+                                users.withIdempotencyKey("key", "add").update("old", RecordsTest::refuse),
+                                users.withIdempotencyKey("later", "add").update("old", user -> user.plus(1)))
+                        .map(user -> user.orElseThrow().points())
+                        .toList());
+        assertEquals(3, pointsOf("old"));
+    }
 
-            // Only the new form leaves the key of a refused update unused.
-            Waiting.await().until(() -> {
-                String key = UUID.randomUUID().toString();
-                assertThrows(
-                        ArithmeticException.class,
-                        () -> old.withIdempotencyKey(key, "first").update("a", RecordsTest::refuse));
-                return assertThrows(
-                                RuntimeException.class,
-                                () -> old.withIdempotencyKey(key, "second").update("a", RecordsTest::refuse))
-                        instanceof ArithmeticException;
-            });
-            assertEquals(List.of(1, 2, 2), repeats.get());
-            assertEquals(Optional.empty(), putAndDeleted.get());
-            assertEquals(
-                    3,
-                    old.withIdempotencyKey("later", "add")
-                            .update("a", user -> user.plus(1))
-                            .orElseThrow()
-                            .points());
-        } finally {
-            node.terminate();
-            join(node.getWhenTerminated());
-        }
+    @Test
+    void aPutFromBeforeVersion7TakesEffectOnce() {
+        User user = new User("old put", "", 1);
+        this.<RecordCommand.Current<User>>oldStep("old put", "put", 0, "", RecordCommand.Get::new);
+        this.<Boolean>oldStep("old put", "put", 1, "", replyTo -> new RecordCommand.Create<>(user, replyTo));
+        users.delete("old put");
+
+        users.withIdempotencyKey("put").put("old put", user);
+
+        assertEquals(Optional.empty(), users.get("old put"));
     }
 
     @Test

@@ -11,14 +11,14 @@ import static org.uitto.samples.etcd.Requests.put;
 import com.ibm.etcd.api.RequestOp;
 import com.ibm.etcd.api.WatchCreateRequest;
 import com.typesafe.config.ConfigFactory;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.serialization.SerializationExtension;
-import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
-import org.apache.pekko.serialization.Serializers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.uitto.samples.etcd.RevisionedStore.Command;
@@ -29,7 +29,6 @@ import org.uitto.testkit.ReplicatedBehaviorTestKit;
 class QuietWatchTest {
     private static final Limits LIMITS = new Limits(40, 1 << 20, 1 << 30, 1);
 
-    private boolean isUpgraded;
     private final ReplicatedBehaviorTestKit<Command, Event, Store> store = ReplicatedBehaviorTestKit.of(behavior());
     private Store state = store.emptyState();
 
@@ -125,34 +124,35 @@ class QuietWatchTest {
 
     @Tag("thorough")
     @Test
-    void snapshotsContainTheSummaryOnlyAfterTheUpgrade() throws Exception {
-        writeElsewhere();
-        assertTrue(state.replicatedDeletions().isEmpty());
-
-        isUpgraded = true;
-        writeElsewhere();
-        write(put("jobs/a", "1"));
-        long from = state.revision() + 1;
-        write(delete("jobs/a", ""));
-        writeElsewhere();
+    void aStoreFromBeforeVersion3StartsASummaryThatSnapshotsContain() throws Exception {
         ActorSystem system = ActorSystem.create("snapshots", ConfigFactory.parseResources("etcd-kryo.conf"));
-        try {
+        try (InputStream old = Objects.requireNonNull(getClass().getResourceAsStream("store-of-version-2.bin"))) {
+            var kryo = (SerializerWithStringManifest)
+                    SerializationExtension.get(system).findSerializerFor(state);
+            state = (Store) kryo.fromBinary(old.readAllBytes(), "1100");
+            assertEquals(48, state.revision());
+            assertTrue(state.replicatedDeletions().isEmpty());
+            assertFalse(continues("jobs/", "jobs0", 3), "Revision 3 has deleted jobs/a");
+
+            writeElsewhere();
+            write(put("jobs/a", "1"));
+            long from = state.revision() + 1;
+            write(delete("jobs/a", ""));
+            writeElsewhere();
             Store saved = state;
-            Serializer kryo = SerializationExtension.get(system).findSerializerFor(saved);
-            state = (Store) ((SerializerWithStringManifest) kryo)
-                    .fromBinary(kryo.toBinary(saved), Serializers.manifestFor(kryo, saved));
+            state = (Store) kryo.fromBinary(kryo.toBinary(saved), kryo.manifest(saved));
+
             assertEquals(saved, state);
+            assertTrue(continues("services/", "services0", from));
+            assertFalse(continues("jobs/", "jobs0", from));
         } finally {
             system.terminate();
         }
-
-        assertTrue(continues("services/", "services0", from));
-        assertFalse(continues("jobs/", "jobs0", from));
     }
 
     private RevisionedStore behavior() {
         RevisionedStore behavior = new RevisionedStore(LIMITS, _ -> {});
-        behavior.useProtocolVersion(() -> isUpgraded ? 3 : 1);
+        behavior.useProtocolVersion(() -> 3);
         return behavior;
     }
 }

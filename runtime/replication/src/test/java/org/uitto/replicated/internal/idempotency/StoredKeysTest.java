@@ -86,6 +86,18 @@ class StoredKeysTest {
     }
 
     @Test
+    void aKeyOfVersion4AnswersARepeatByItsChecksum() throws Exception {
+        String row = "2000000000000000" + "a1d735dfb55b4eda" + "140000008104000000646f6e65";
+        KeyOutcome stored = KeyOutcome.of(HEX.parseHex(row));
+
+        assertEquals(EXPIRY_MILLIS, stored.expiresAtMillis());
+        assertEquals(Match.SAME, compare(stored, command("secret", "other")));
+        assertEquals(Match.UNRECOGNIZED, compare(stored, command("guess", "other")));
+        assertEquals("done", new ValueCodec(KIT.system()).readReply(ByteString.fromArray(stored.reply())));
+        assertEquals(row, HEX.formatHex(stored.toBytes()));
+    }
+
+    @Test
     void beforeTheUpgradeAKeyHasTheOldLayoutWithoutItsCommand() {
         KeyOutcome stored = first(ProtocolVersion.EIGHTH, "key", EXPIRY_MILLIS);
 

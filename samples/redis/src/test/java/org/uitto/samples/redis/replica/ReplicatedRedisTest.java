@@ -7,6 +7,7 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -145,14 +146,23 @@ class ReplicatedRedisTest {
         }
     }
 
+    @Test
+    void anIntersectionOfInfinityTimesZeroIsZero() {
+        assertEquals(
+                "*3 :1 :1 $1 0", execute("ZADD rank inf m; ZINTERSTORE both 2 rank rank WEIGHTS -1 0; ZSCORE both m"));
+    }
+
+    /** The event has the commands of the previous test, from before protocol version 3 and after it. */
     @ParameterizedTest
-    @CsvSource({"2, $4 -inf", "3, $1 0"})
-    void anIntersectionOfInfinityTimesZeroIsReplayedAsItWasExecuted(int version, String score) {
-        behavior.useProtocolVersion(() -> version);
+    @CsvSource({"00, $4 -inf", "0102763300, $1 0"})
+    void aStoredIntersectionIsReplayedAsItWasExecuted(String extensions, String score) {
+        byte[] stored = HexFormat.of()
+                .parseHex("01bd4a53990df47f8f020004045a4144440472616e6b03696e66016d02080b5a494e54455253544f5245"
+                        + "04626f746801320472616e6b0472616e6b0757454947485453022d310130" + extensions);
 
-        String replies = execute("ZADD rank inf m; ZINTERSTORE both 2 rank rank WEIGHTS -1 0; ZSCORE both m");
+        latest = CommandsExecuted.read(new Input(stored)).applyTo(Keyspace.EMPTY, CommandTable.ofKeyspace());
 
-        assertEquals("*3 :1 :1 " + score, replies);
+        assertEquals("*1 " + score, execute("ZSCORE both m"));
     }
 
     @Test

@@ -112,6 +112,8 @@
     <shade.skip>false</shade.skip>
     <!-- When the source and Javadoc jars are built; see the profiles release and library. -->
     <documentation.phase>none</documentation.phase>
+    <!-- When the list of API types is read for the Javadoc. -->
+    <api.phase>none</api.phase>
     <!-- When the jar of the test classes is built, for a module whose fixtures the modules above it use. -->
     <tests.jar.phase>none</tests.jar.phase>
     <!-- A JVM option that names the Logback configuration, for modules whose tests have none. -->
@@ -370,6 +372,37 @@
               </transformer>
             </transformers>
           </configuration>
+        </plugin>
+        <plugin>
+          <!-- Turns the list of API types into the property api.sources, for the Javadoc of a module that declares this plugin. -->
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <version>3.2.0</version>
+          <executions>
+            <execution>
+              <id>api-sources</id>
+              <phase>${api.phase}</phase>
+              <goals>
+                <goal>run</goal>
+              </goals>
+              <configuration>
+                <exportAntProperties>true</exportAntProperties>
+                <target>
+                  <loadfile property="api.sources" srcFile="${project.parent.basedir}/runtime/api.txt" encoding="UTF-8">
+                    <filterchain>
+                      <linecontainsregexp>
+                        <regexp pattern="^org"/>
+                      </linecontainsregexp>
+                      <tokenfilter delimOutput=",">
+                        <replacestring from="." to="/"/>
+                        <replaceregex pattern="(.*)/\w+" replace="\0.java,\1/package-info.java"/>
+                      </tokenfilter>
+                    </filterchain>
+                  </loadfile>
+                </target>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
@@ -650,6 +683,7 @@
       <id>release</id>
       <properties>
         <documentation.phase>verify</documentation.phase>
+        <api.phase>package</api.phase>
       </properties>
       <build>
         <plugins>
@@ -696,6 +730,7 @@
       <id>library</id>
       <properties>
         <documentation.phase>verify</documentation.phase>
+        <api.phase>package</api.phase>
         <maven.test.skip>true</maven.test.skip>
       </properties>
       <build>

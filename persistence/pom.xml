@@ -82,44 +82,14 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
           <legacyMode>true</legacyMode>
-          <!-- The public API; PublicApiRules in the runtime module checks this list. -->
-          <sourceFileIncludes>
-            <include>org/uitto/damage/DamagedEvents.java</include>
-            <include>org/uitto/damage/package-info.java</include>
-            <include>org/uitto/embedded/*.java</include>
-            <include>org/uitto/journal/query/javadsl/*.java</include>
-            <include>org/uitto/journal/query/scaladsl/*.java</include>
-            <include>org/uitto/journal/segment/*Exception.java</include>
-            <include>org/uitto/journal/segment/DataFile.java</include>
-            <include>org/uitto/journal/segment/Directory.java</include>
-            <include>org/uitto/journal/segment/Journal*.java</include>
-            <include>org/uitto/journal/segment/RecordType.java</include>
-            <include>org/uitto/journal/segment/package-info.java</include>
-            <include>org/uitto/kryo/*Exception.java</include>
-            <include>org/uitto/kryo/ActorRefSerializer.java</include>
-            <include>org/uitto/kryo/Formerly.java</include>
-            <include>org/uitto/kryo/KryoLimits.java</include>
-            <include>org/uitto/kryo/KryoRegistrar.java</include>
-            <include>org/uitto/kryo/KryoRegistrations.java</include>
-            <include>org/uitto/kryo/KryoSerializable.java</include>
-            <include>org/uitto/kryo/Omission.java</include>
-            <include>org/uitto/kryo/NotMigrated.java</include>
-            <include>org/uitto/kryo/Removed.java</include>
-            <include>org/uitto/kryo/SchemaVersion.java</include>
-            <include>org/uitto/kryo/package-info.java</include>
-            <include>org/uitto/log/Configuration.java</include>
-            <include>org/uitto/log/GroupId.java</include>
-            <include>org/uitto/log/Lineage.java</include>
-            <include>org/uitto/log/LogPosition.java</include>
-            <include>org/uitto/log/Member.java</include>
-            <include>org/uitto/log/MembershipChange.java</include>
-            <include>org/uitto/log/NodeId.java</include>
-            <include>org/uitto/log/StorageId.java</include>
-            <include>org/uitto/log/package-info.java</include>
-          </sourceFileIncludes>
+          <sourceFileIncludes>${api.sources}</sourceFileIncludes>
           <additionalDependencies>
             <!-- The classes that the shown ones name and that are not shown themselves. -->
             <additionalDependency>

@@ -46,11 +46,6 @@
       <artifactId>uitto-entities</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <dependency>
-      <groupId>org.uitto</groupId>
-      <artifactId>uitto-testkit</artifactId>
-      <version>${project.version}</version>
-    </dependency>
 
     <!-- The nested modules declare these too. Here they are nearer to the application, where Maven chooses among versions,
          and the tests and the Javadoc get the optional ones. -->
@@ -130,6 +125,12 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-serialization-jackson_${scala.binary}</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.uitto</groupId>
+      <artifactId>uitto-testkit</artifactId>
+      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -226,90 +227,19 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
-          <sourcepath>core/src/main/java;raft/src/main/java;replication/src/main/java;node/src/main/java;entities/src/main/java;testkit/src/main/java</sourcepath>
+          <sourcepath>core/src/main/java;raft/src/main/java;replication/src/main/java;node/src/main/java;entities/src/main/java</sourcepath>
           <legacyMode>true</legacyMode> <!-- Single files can be left out, and packages be grouped, only so. -->
-          <!-- The public API, without engine types; PublicApiRules checks this list. -->
-          <sourceFileIncludes>
-            <include>org/uitto/*.java</include>
-            <include>org/uitto/access/Connections.java</include>
-            <include>org/uitto/access/package-info.java</include>
-            <include>org/uitto/backup/*Backup*.java</include>
-            <include>org/uitto/backup/Restor*.java</include>
-            <include>org/uitto/backup/package-info.java</include>
-            <include>org/uitto/balance/*.java</include>
-            <include>org/uitto/daemon/*.java</include>
-            <include>org/uitto/entity/*.java</include>
-            <include>org/uitto/entity/importing/*.java</include>
-            <include>org/uitto/entity/records/*.java</include>
-            <include>org/uitto/entity/transactions/*.java</include>
-            <include>org/uitto/events/*.java</include>
-            <include>org/uitto/health/*.java</include>
-            <include>org/uitto/lease/*Lease.java</include>
-            <include>org/uitto/lease/FencingToken.java</include>
-            <include>org/uitto/lease/Leases.java</include>
-            <include>org/uitto/lease/package-info.java</include>
-            <include>org/uitto/loop/EventLoopExecutor.java</include>
-            <include>org/uitto/loop/package-info.java</include>
-            <include>org/uitto/metrics/*.java</include>
-            <include>org/uitto/projection/*.java</include>
-            <include>org/uitto/query/ReplicatedOffset.java</include>
-            <include>org/uitto/query/*dsl/*.java</include>
-            <include>org/uitto/query/package-info.java</include>
-            <include>org/uitto/recovery/Recovery.java</include>
-            <include>org/uitto/recovery/RecoveryOutcome.java</include>
-            <include>org/uitto/recovery/RecoveryPlan.java</include>
-            <include>org/uitto/recovery/package-info.java</include>
-            <include>org/uitto/replicated/*.java</include>
-            <include>org/uitto/replicated/state/*.java</include>
-            <include>org/uitto/role/*Status.java</include>
-            <include>org/uitto/role/package-info.java</include>
-            <include>org/uitto/scaladsl/*.java</include>
-            <include>org/uitto/settings/NodeConfig.java</include>
-            <include>org/uitto/settings/package-info.java</include>
-            <include>org/uitto/testkit/*TestKit*.java</include>
-            <include>org/uitto/testkit/CommandGenerator.java</include>
-            <include>org/uitto/testkit/Faults.java</include>
-            <include>org/uitto/testkit/Models.java</include>
-            <include>org/uitto/testkit/ReleasedValues.java</include>
-            <include>org/uitto/testkit/ScriptedRun.java</include>
-            <include>org/uitto/testkit/SeededRandom.java</include>
-            <include>org/uitto/testkit/Sequential*.java</include>
-            <include>org/uitto/testkit/Story.java</include>
-            <include>org/uitto/testkit/package-info.java</include>
-            <include>org/uitto/testkit/entity/*.java</include>
-            <include>org/uitto/testkit/persistence/*.java</include>
-            <include>org/uitto/tls/Certificates.java</include>
-            <include>org/uitto/tls/NodeKeys.java</include>
-            <include>org/uitto/tls/package-info.java</include>
-            <include>org/uitto/tracing/*.java</include>
-          </sourceFileIncludes>
-          <sourceFileExcludes>
-            <exclude>org/uitto/backup/BackupCluster.java</exclude>
-            <exclude>org/uitto/balance/BalanceRun.java</exclude>
-            <exclude>org/uitto/entity/internal/host/BackupLayoutReader.java</exclude>
-            <exclude>org/uitto/entity/BehaviorUnwrapper.java</exclude>
-            <exclude>org/uitto/entity/internal/routing/EntityIdSource.java</exclude>
-            <exclude>org/uitto/entity/internal/routing/EntityTypeInfo.java</exclude>
-            <exclude>org/uitto/entity/internal/layout/GroupLayout.java</exclude>
-            <exclude>org/uitto/entity/internal/storage/ImportedState.java</exclude>
-            <exclude>org/uitto/entity/SimulatedEntityType.java</exclude>
-            <exclude>org/uitto/entity/internal/layout/Split.java</exclude>
-            <exclude>org/uitto/events/CompactOffsets.java</exclude>
-            <exclude>org/uitto/events/OffsetLengthCheck.java</exclude>
-            <exclude>org/uitto/replicated/ImplementationLoader.java</exclude>
-            <exclude>org/uitto/replicated/Inside.java</exclude>
-            <exclude>org/uitto/replicated/NumberedEvent.java</exclude>
-            <exclude>org/uitto/replicated/internal/behavior/ProtocolVersionAware.java</exclude>
-            <exclude>org/uitto/replicated/Proxy*.java</exclude>
-            <exclude>org/uitto/replicated/ReplicaInput.java</exclude>
-            <exclude>org/uitto/replicated/ReplicatedRegistrar.java</exclude>
-          </sourceFileExcludes>
+          <sourceFileIncludes>${api.sources}</sourceFileIncludes>
           <groups>
             <group>
               <title>For applications</title>
-              <packages>org.uitto:org.uitto.daemon:org.uitto.entity:org.uitto.entity.importing:org.uitto.events:org.uitto.lease:org.uitto.projection:org.uitto.query*:org.uitto.replicated*:org.uitto.scaladsl:org.uitto.testkit*</packages>
+              <packages>org.uitto:org.uitto.daemon:org.uitto.entity:org.uitto.entity.importing:org.uitto.events:org.uitto.lease:org.uitto.projection:org.uitto.query*:org.uitto.replicated*:org.uitto.scaladsl</packages>
             </group>
             <group>
               <title>To run them</title>

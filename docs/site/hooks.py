@@ -16,7 +16,7 @@ from mkdocs.utils import get_relative_url
 
 TOP = Path(__file__).resolve().parents[2]
 INDEX = "docs/README.md"
-JAVADOC_MODULES = ["runtime", "persistence"]
+JAVADOC_MODULES = {"runtime": "runtime", "persistence": "persistence", "testkit": "runtime/testkit"}  # With their folders.
 USER_PAGES = ("README.md", "docs/guide/", "docs/operate/", "docs/reference/", "docs/services/")  # First in a search.
 PICTURES = (".png", ".svg")
 
@@ -51,8 +51,8 @@ def on_files(files, config):
         if path.endswith(".md"):
             pending += [resolve(path, link["path"]) for link in LINK.finditer(read(path)) if link["path"]]
 
-    for name in JAVADOC_MODULES:
-        with open_jar(f"{name}/target/uitto-{name}-*-javadoc.jar") as jar:
+    for name, folder in JAVADOC_MODULES.items():
+        with open_jar(f"{folder}/target/uitto-{name}-*-javadoc.jar") as jar:
             for entry in jar.namelist():
                 if not entry.endswith(("/", ".md")):
                     files.append(File.generated(config, f"api/{name}/{entry}", content=jar.read(entry)))

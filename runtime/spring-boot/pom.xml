@@ -63,6 +63,12 @@
 
     <!-- For the annotation UittoTest. -->
     <dependency>
+      <groupId>org.uitto</groupId>
+      <artifactId>uitto-testkit</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-test</artifactId>
       <version>${spring-boot.version}</version>
@@ -114,9 +120,22 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
           <legacyMode>true</legacyMode> <!-- Pekko's and Spring's jars cannot all be on the module path. -->
+          <sourceFileIncludes>${api.sources}</sourceFileIncludes>
+          <additionalDependencies>
+            <!-- The classes that the shown ones name and that are not shown themselves. -->
+            <additionalDependency>
+              <groupId>${project.groupId}</groupId>
+              <artifactId>${project.artifactId}</artifactId>
+              <version>${project.version}</version>
+            </additionalDependency>
+          </additionalDependencies>
         </configuration>
       </plugin>
     </plugins>

@@ -13,7 +13,7 @@
 
   <artifactId>uitto-testkit</artifactId>
   <name>Uitto test kit</name>
-  <description>The deterministic simulation and the kits for unit tests. Part of uitto-runtime.</description>
+  <description>The deterministic simulation and the kits for unit tests.</description>
 
   <properties>
     <module.name>org.uitto.testkit</module.name>
@@ -21,8 +21,6 @@
     <!-- The architecture rules are in the parent. Their engine would log to Maven's console here. -->
     <surefire.excludeJUnit5Engines>archunit</surefire.excludeJUnit5Engines>
     <tests.logging>-Dlogback.configurationFile=../src/test/resources/logback-test.xml</tests.logging>
-    <!-- The Javadoc of uitto-runtime covers this module. -->
-    <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 
   <dependencies>
@@ -89,6 +87,31 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <legacyMode>true</legacyMode>
+          <sourceFileIncludes>${api.sources}</sourceFileIncludes>
+          <additionalDependencies>
+            <!-- The classes that the shown ones name and that are not shown themselves. -->
+            <additionalDependency>
+              <groupId>${project.groupId}</groupId>
+              <artifactId>${project.artifactId}</artifactId>
+              <version>${project.version}</version>
+            </additionalDependency>
+          </additionalDependencies>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 
   <profiles>
     <profile>

@@ -83,6 +83,12 @@
     </dependency>
     <dependency>
       <groupId>org.uitto</groupId>
+      <artifactId>uitto-testkit</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.uitto</groupId>
       <artifactId>uitto-test-support</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

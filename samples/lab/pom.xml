@@ -36,6 +36,11 @@
     </dependency>
     <dependency>
       <groupId>org.uitto</groupId>
+      <artifactId>uitto-testkit</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.uitto</groupId>
       <artifactId>uitto-examples</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -14,7 +14,4 @@ module org.uitto.runtime {
     requires java.sql;
     requires jdk.unsupported;
     requires org.slf4j;
-
-    // A production build may leave it out. If it is present, the application reads it, like every automatic module.
-    requires static org.uitto.testkit;
 }

@@ -57,11 +57,13 @@ class NestedModulesTest {
     }
 
     @Test
-    void theModuleDescriptorRequiresEachNestedModule() throws IOException {
+    void theModuleDescriptorRequiresEachNestedModuleButTheTestKit() throws IOException {
         String descriptor = Files.readString(Path.of("src/main/module/module-info.java"));
 
         assertEquals(
-                NestedModules.FOLDERS,
+                NestedModules.FOLDERS.stream()
+                        .filter(folder -> !folder.equals("runtime/testkit"))
+                        .toList(),
                 Pattern.compile("requires \\w+ org\\.uitto\\.(\\w+);")
                         .matcher(descriptor)
                         .results()

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -16,7 +15,6 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.annotation.InternalApi;
-import org.uitto.access.Connections;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.admin.LeaderSearch;
@@ -33,20 +31,14 @@ import org.uitto.internal.repair.NodeMonitor;
 import org.uitto.internal.settings.SettingException;
 import org.uitto.internal.types.TypePlacement;
 import org.uitto.log.GroupId;
-import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.IdempotentRef;
-import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReadToken;
-import org.uitto.replicated.ReplicaStatus;
-import org.uitto.replicated.SnapshotOutcome;
-import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.internal.events.EventPageSource;
 import org.uitto.replicated.internal.protocol.ProxyInput.GetToken;
 import org.uitto.replicated.internal.proxy.ReadOnlyRequest;
 import org.uitto.replicated.internal.proxy.ShutdownDrain;
-import org.uitto.tls.Certificates;
 
 /**
  * The entry point to replicated actors, as an extension of the actor system. Thread-safe.
@@ -299,136 +291,6 @@ public final class Raft implements Extension {
     /** Returns the admin API. */
     public Operations operations() {
         return operations;
-    }
-
-    /**
-     * Lists the groups of a node.
-     *
-     * @deprecated use {@link Operations#groups(String, Duration)}
-     */
-    @Deprecated
-    public CompletionStage<List<GroupId>> groups(String contact, Duration timeout) {
-        return operations.groups(contact, timeout);
-    }
-
-    /**
-     * Returns the configured addresses.
-     *
-     * @deprecated use {@link Operations#contacts()}
-     */
-    @Deprecated
-    public List<String> contacts() {
-        return operations.contacts();
-    }
-
-    /**
-     * Returns the connection security settings.
-     *
-     * @deprecated use {@link Operations#connections()}
-     */
-    @Deprecated
-    public Connections connections() {
-        return operations.connections();
-    }
-
-    /**
-     * Returns the state of the TLS certificates.
-     *
-     * @deprecated use {@link Operations#certificates()}
-     */
-    @Deprecated
-    public Certificates certificates() {
-        return operations.certificates();
-    }
-
-    /**
-     * Requests the status of one replica.
-     *
-     * @deprecated use {@link Operations#status(String, String, Duration)}
-     */
-    @Deprecated
-    public CompletionStage<ReplicaStatus> status(String name, String contact, Duration timeout) {
-        return operations.status(name, contact, timeout);
-    }
-
-    /**
-     * Requests the status of this node's replicas.
-     *
-     * @deprecated use {@link Operations#statuses(Duration)}
-     */
-    @Deprecated
-    public CompletionStage<NodeStatus> statuses(Duration timeout) {
-        return operations.statuses(timeout);
-    }
-
-    /**
-     * Checks whether this node is ready.
-     *
-     * @deprecated use {@link Operations#readiness(Duration)}
-     */
-    @Deprecated
-    public CompletionStage<Readiness> readiness(Duration timeout) {
-        return operations.readiness(timeout);
-    }
-
-    /**
-     * Requests the status of another node's replicas.
-     *
-     * @deprecated use {@link Operations#statuses(String, Duration)}
-     */
-    @Deprecated
-    public CompletionStage<NodeStatus> statuses(String contact, Duration timeout) {
-        return operations.statuses(contact, timeout);
-    }
-
-    /**
-     * Subscribes to status changes.
-     *
-     * @deprecated use {@link Operations#watch(Duration, ActorRef)}
-     */
-    @Deprecated
-    public void watch(Duration interval, ActorRef<? super StatusChange> listener) {
-        operations.watch(interval, listener);
-    }
-
-    /**
-     * Subscribes to protocol events.
-     *
-     * @deprecated use {@link Operations#tap(Consumer)}
-     */
-    @Deprecated
-    public Runnable tap(Consumer<? super ProtocolEvent> listener) {
-        return operations.tap(listener);
-    }
-
-    /**
-     * Transfers leadership.
-     *
-     * @deprecated use {@link Operations#transferLeadership(String, Optional, Duration)}
-     */
-    @Deprecated
-    public CompletionStage<TransferOutcome> transferLeadership(String name, Optional<NodeId> target, Duration timeout) {
-        return operations.transferLeadership(name, target, timeout);
-    }
-
-    /**
-     * Changes the members of a group.
-     *
-     * @deprecated use {@link Operations#changeMembers(String, MembershipChange, Duration)}
-     */
-    @Deprecated
-    public CompletionStage<MembershipOutcome> changeMembers(String name, MembershipChange change, Duration timeout) {
-        return operations.changeMembers(name, change, timeout);
-    }
-
-    /**
-     * Makes a replica take a snapshot.
-     *
-     * @deprecated use {@link Operations#takeSnapshot(String, String, Duration)}
-     */
-    @Deprecated
-    public CompletionStage<SnapshotOutcome> takeSnapshot(String name, String contact, Duration timeout) {
-        return operations.takeSnapshot(name, contact, timeout);
     }
 
     private static final class Id extends ExtensionId<Raft> {

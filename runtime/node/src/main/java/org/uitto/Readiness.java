@@ -5,11 +5,11 @@ import java.util.List;
 /**
  * The result of a readiness check, for example before the next node of a rolling restart.
  *
- * @param obstacles the reasons why the node is not ready, one sentence each; empty if it is ready
+ * @param reasons the reasons why the node is not ready, one sentence each; empty if it is ready
  */
-public record Readiness(List<String> obstacles) {
+public record Readiness(List<String> reasons) {
     public Readiness {
-        obstacles = List.copyOf(obstacles);
+        reasons = List.copyOf(reasons);
     }
 
     /**
@@ -17,22 +17,6 @@ public record Readiness(List<String> obstacles) {
      * rejoining, and has applied the log.
      */
     public boolean isReady() {
-        return obstacles.isEmpty();
-    }
-
-    /** Returns the reasons why the node is not ready. */
-    public List<String> reasons() {
-        return obstacles;
-    }
-
-    /**
-     * Returns the reasons why the node is not ready.
-     *
-     * @deprecated use {@link #reasons}
-     */
-    @Deprecated(since = "0.6.0")
-    @Override
-    public List<String> obstacles() {
-        return obstacles;
+        return reasons.isEmpty();
     }
 }

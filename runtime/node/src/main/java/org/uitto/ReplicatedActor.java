@@ -83,17 +83,6 @@ public final class ReplicatedActor<Command> {
     }
 
     /**
-     * Sets the initial members.
-     *
-     * @deprecated use {@link #withInitialMembers}
-     */
-    @Deprecated(since = "0.6.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public ReplicatedActor<Command> withFirstMembers(String... nodes) {
-        return withInitialMembers(nodes);
-    }
-
-    /**
      * Returns a copy with {@code node} as its preferred leader. Another leader transfers leadership to that node once
      * it has been eligible for {@code uitto.leaders.settle-after}. Must be the same on every node.
      *

@@ -30,15 +30,15 @@ import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
-import javassist.CtBehavior;
 import javassist.CtClass;
+import javassist.CtMember;
 import javassist.Modifier;
 import javassist.NotFoundException;
 import org.apache.pekko.annotation.InternalApi;
 
-/** Compares Uitto's public types outside {@code internal} packages on two class paths, with japicmp. */
+/** Compares API types on two class paths, with japicmp. It ignores what was deprecated or internal in the old version. */
 final class ApiComparison {
-    private static final Pattern INTERNAL_TYPE = Pattern.compile("org.uitto[\\w./]*[./]internal[./]");
+    private static final Pattern UITTO_TYPE = Pattern.compile("org/uitto/[\\w/$]+");
 
     /** These are harmless for a type that programs could neither extend nor instantiate. */
     private static final Set<JApiCompatibilityChangeType> AFFECTS_SUBTYPES = Set.of(
@@ -53,7 +53,7 @@ final class ApiComparison {
 
     /** @param isCovered selects the types to compare, by name */
     ApiComparison(List<String> oldPath, List<String> newPath, Predicate<String> isCovered) throws IOException {
-        this.isCovered = isCovered.and(INTERNAL_TYPE.asPredicate().negate());
+        this.isCovered = isCovered;
         JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
         options.setAccessModifier(AccessModifier.PROTECTED);
         options.setNoAnnotations(true);
@@ -68,7 +68,7 @@ final class ApiComparison {
         Set<String> found = new TreeSet<>();
         for (JApiClass type : types) {
             type.getOldClass()
-                    .filter(ApiComparison::isAccessible)
+                    .filter(this::isAccessible)
                     .ifPresent(old -> partsOf(type)
                             .forEach((part, name) -> incompatibilitiesOf(part)
                                     .filter(change -> !AFFECTS_SUBTYPES.contains(change) || isOpen(old))
@@ -77,14 +77,14 @@ final class ApiComparison {
         return found;
     }
 
-    private static Stream<JApiCompatibilityChangeType> incompatibilitiesOf(JApiCompatibility part) {
+    private Stream<JApiCompatibilityChangeType> incompatibilitiesOf(JApiCompatibility part) {
         if (part instanceof JApiMethod method && isRemoved(method)) {
             return Stream.of(JApiCompatibilityChangeType.METHOD_REMOVED);
         }
         boolean isReportedForSuperclass = part instanceof JApiClass type
                 && type.getSuperclass()
                         .getOldSuperclass()
-                        .filter(ApiComparison::isAccessible)
+                        .filter(this::isAccessible)
                         .isPresent();
         return part.getCompatibilityChanges().stream()
                 .filter(change -> !change.isBinaryCompatible() || !change.isSourceCompatible())
@@ -100,36 +100,26 @@ final class ApiComparison {
                         .contains(method.getOldMethod().orElseThrow());
     }
 
-    /** Returns the types with {@link InternalApi} that are public only in the new version. */
-    Set<String> newInternalApiTypes() {
-        return types.stream()
-                .filter(type ->
-                        type.getOldClass().filter(ApiComparison::isAccessible).isEmpty())
-                .flatMap(type -> type.getNewClass().stream())
-                .filter(type -> isAccessible(type)
-                        && withEnclosing(type).anyMatch(each -> each.hasAnnotation(InternalApi.class)))
-                .map(CtClass::getName)
-                .collect(Collectors.toCollection(TreeSet::new));
-    }
-
     /** Returns the type, its supertypes and its members, each with the text that follows the type's name. */
-    private static Map<JApiCompatibility, String> partsOf(JApiClass type) {
+    private Map<JApiCompatibility, String> partsOf(JApiClass type) {
         Map<JApiCompatibility, String> parts = new LinkedHashMap<>(Map.of(type, ""));
         if (type.getNewClass().isPresent()) {
             type.getSuperclass()
                     .getOldSuperclass()
-                    .filter(ApiComparison::isAccessible)
+                    .filter(this::isAccessible)
                     .ifPresent(parent -> parts.put(type.getSuperclass(), " extends " + parent.getName()));
             type.getInterfaces().stream()
                     .filter(parent -> isAccessible(parent.getCtClass()))
                     .forEach(parent -> parts.put(parent, " implements " + parent.getFullyQualifiedName()));
-            type.getFields().forEach(field -> parts.put(field, "." + field.getName()));
+            type.getFields().stream()
+                    .filter(field -> field.getOldFieldOptional().stream().allMatch(this::isUsable))
+                    .forEach(field -> parts.put(field, "." + field.getName()));
             type.getConstructors().stream()
                     .filter(constructor ->
-                            constructor.getOldConstructor().stream().allMatch(ApiComparison::isUsable))
+                            constructor.getOldConstructor().stream().allMatch(this::isUsable))
                     .forEach(constructor -> parts.put(constructor, parametersOf(constructor)));
             type.getMethods().stream()
-                    .filter(method -> method.getOldMethod().stream().allMatch(ApiComparison::isUsable))
+                    .filter(method -> method.getOldMethod().stream().allMatch(this::isUsable))
                     .forEach(method -> parts.put(
                             method,
                             "." + method.getName() + (method.getOldMethod().isPresent() ? parametersOf(method) : "")));
@@ -141,24 +131,30 @@ final class ApiComparison {
         return member.getParameters().stream().map(JApiParameter::getType).collect(Collectors.joining(", ", "(", ")"));
     }
 
-    private static boolean isOpen(CtClass type) {
+    private boolean isOpen(CtClass type) {
         return type.isInterface()
                 ? type.getAttribute("PermittedSubclasses") == null
                         && Stream.of(type.getDeclaredMethods())
                                 .filter(method -> Modifier.isAbstract(method.getModifiers()))
-                                .allMatch(ApiComparison::isUsable)
-                : Stream.of(type.getConstructors()).anyMatch(ApiComparison::isUsable);
+                                .allMatch(this::isUsable)
+                : Stream.of(type.getConstructors()).anyMatch(this::isUsable);
     }
 
     /** Returns whether a program can use {@code member} without an internal type. */
-    private static boolean isUsable(CtBehavior member) {
+    private boolean isUsable(CtMember member) {
         return isVisible(member.getModifiers())
-                && !INTERNAL_TYPE.matcher(member.getSignature()).find();
+                && !member.hasAnnotation(Deprecated.class)
+                && !member.hasAnnotation(InternalApi.class)
+                && UITTO_TYPE
+                        .matcher(member.getSignature())
+                        .results()
+                        .allMatch(type -> isCovered.test(type.group().replace('/', '.')));
     }
 
-    private static boolean isAccessible(CtClass type) {
-        return !INTERNAL_TYPE.matcher(type.getName()).find()
-                && withEnclosing(type).allMatch(each -> isVisible(each.getModifiers()));
+    private boolean isAccessible(CtClass type) {
+        return (!type.getName().startsWith("org.uitto.") || isCovered.test(type.getName()))
+                && withEnclosing(type)
+                        .allMatch(each -> isVisible(each.getModifiers()) && !each.hasAnnotation(InternalApi.class));
     }
 
     private static boolean isVisible(int modifiers) {

@@ -31,7 +31,8 @@ class ApiComparisonTest {
     }
 
     private ApiComparison compare(String packageName, String before, String after) throws IOException {
-        return new ApiComparison(compile(packageName, before), compile(packageName, after), _ -> true);
+        return new ApiComparison(
+                compile(packageName, before), compile(packageName, after), name -> name.startsWith("org.uitto.A"));
     }
 
     @Test
@@ -50,23 +51,21 @@ class ApiComparisonTest {
     }
 
     @Test
-    void reportsAnInternalApiTypeThatIsNewOrBecamePublic() throws IOException {
-        for (String before : List.of("class B {}", "class A {}")) {
-            assertEquals(
-                    Set.of("org.uitto.A"),
-                    compare("org.uitto", before, INTERNAL_API + "public class A {}")
-                            .newInternalApiTypes());
-        }
+    void acceptsTheRemovalOfDeprecatedAndInternalMembers() throws IOException {
+        ApiComparison comparison = compare(
+                "org.uitto",
+                "public class A { @Deprecated public int f; @Deprecated public void old() {} public void m(B b) {} "
+                        + INTERNAL_API + "public void engine() {} " + INTERNAL_API + "public class C {} } class B {}",
+                "public class A {}");
+
+        assertEquals(Set.of(), comparison.incompatibilities());
     }
 
     @Test
-    void acceptsAnyChangeInAnInternalPackage() throws IOException {
-        ApiComparison comparison = compare(
-                "org.uitto.internal",
-                "public class A { public void m() {} }",
-                "public class A { " + INTERNAL_API + "public class B {} }");
+    void acceptsAnyChangeOfATypeThatIsNotListed() throws IOException {
+        ApiComparison comparison =
+                compare("org.uitto.internal", "public class A { public void m() {} }", "public class A {}");
 
         assertEquals(Set.of(), comparison.incompatibilities());
-        assertEquals(Set.of(), comparison.newInternalApiTypes());
     }
 }

@@ -21,7 +21,7 @@ import org.uitto.tools.terminal.PseudoTerminal;
 @Timeout(600)
 class TopTest {
     private static final String TOP =
-            PseudoTerminal.JAVA + "org.uitto.samples.Operate top --timeout 60 --config \"$CLIENT\"";
+            PseudoTerminal.JAVA + "org.uitto.tools.cli.OperatorCommand top --timeout 60 --config \"$CLIENT\"";
     private static final String ENTER_ALTERNATE_SCREEN = "\u001b[?1049h";
     private static final String LEAVE_ALTERNATE_SCREEN = "\u001b[?1049l";
 

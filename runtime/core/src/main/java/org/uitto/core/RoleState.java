@@ -295,16 +295,6 @@ public sealed interface RoleState {
      * @param proposalsHeld whether the proposer has acknowledged the transfer and stopped proposing
      */
     record Transfer(NodeId target, long untilNanos, boolean proposalsHeld) {
-        /**
-         * Returns {@link #proposalsHeld()}.
-         *
-         * @deprecated use {@link #proposalsHeld()}
-         */
-        @Deprecated
-        public boolean nothingComes() {
-            return proposalsHeld;
-        }
-
         Transfer withProposalsHeld() {
             return new Transfer(target, untilNanos, true);
         }

@@ -332,17 +332,6 @@ public final class Entity<Command, E> {
         return (ReplicatedBehavior<EntityCommand<Command>, EntityEvent, Entities>) host;
     }
 
-    /**
-     * Returns one behavior that hosts all entities of this type.
-     *
-     * @deprecated use {@link #hostBehavior}
-     */
-    @Deprecated(since = "0.6.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public ReplicatedBehavior<EntityCommand<Command>, EntityEvent, Entities> together(ActorSystem<?> system) {
-        return hostBehavior(system);
-    }
-
     /** Returns the behavior that hosts the entities of one group. Throws the same exceptions as {@link #hostBehavior}. */
     ReplicatedBehavior<EntityCommand<Command>, EntityEvent, EntityTable> host(
             ActorSystem<?> system, EntityHostParameters setup) {

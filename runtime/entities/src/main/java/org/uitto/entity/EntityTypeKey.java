@@ -16,14 +16,6 @@ public record EntityTypeKey<Command>(String name) implements EntityType<Command>
     /** The number of slices of an entity type, the same as in Pekko Persistence. */
     public static final int SLICES = 1024;
 
-    /**
-     * The number of slices.
-     *
-     * @deprecated use {@link #SLICES}
-     */
-    @Deprecated(since = "0.6.0")
-    public static final int SLOTS = SLICES;
-
     private static final Pattern VALID_NAME = Pattern.compile("[A-Za-z0-9._-]{1,80}");
 
     /** Throws an {@link IllegalArgumentException} if the name is invalid. */
@@ -70,16 +62,5 @@ public record EntityTypeKey<Command>(String name) implements EntityType<Command>
     /** Returns the default persistence id of an entity: the name of the type, "|" and the entity id. */
     public String persistenceIdOf(String entityId) {
         return name + '|' + entityId;
-    }
-
-    /**
-     * Returns the slice of an entity id.
-     *
-     * @deprecated use {@link #sliceOf}
-     */
-    @Deprecated(since = "0.6.0")
-    @SuppressWarnings("InlineMeSuggester")
-    public int slotOf(String entityId) {
-        return sliceOf(entityId);
     }
 }

@@ -4,14 +4,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.Raft;
-import org.uitto.ReplicatedActor;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.entity.internal.host.EntityCommands;
 import org.uitto.entity.internal.layout.GroupLayout;
@@ -20,7 +18,6 @@ import org.uitto.entity.internal.rebuild.EntityExport;
 import org.uitto.entity.internal.rebuild.RebuildClient;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
-import org.uitto.entity.internal.routing.GroupCountStore;
 import org.uitto.entity.internal.scan.EntityScan;
 import org.uitto.entity.internal.split.MoveRequest;
 import org.uitto.entity.internal.split.SplitRequest;
@@ -28,7 +25,6 @@ import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.unique.ConstraintGate;
 import org.uitto.entity.internal.unique.UniqueClient;
-import org.uitto.internal.admin.SplitChecks;
 import org.uitto.internal.types.HostedType;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
@@ -44,47 +40,8 @@ import org.uitto.replicated.ReadToken;
 @InternalApi
 public final class SimulatedEntityType<Command> {
 
-    /** The replacement for a node's {@link org.uitto.Raft} extension. */
-    public interface Node {
-
-        /** Returns the node's id. */
-        String name();
-
-        /** Returns the node's monotonic time. */
-        long nanoTime();
-
-        /** Returns the node's proxy for a group. */
-        ActorRef<Object> ref(String group);
-
-        /** Returns the message that makes a proxy run {@code command} as a read. */
-        Object readRequest(Consistency consistency, Object command);
-
-        /** Returns the token of the node's proxy for a group. */
-        CompletionStage<ReadToken> token(String group, Duration timeout);
-
-        /** Starts a replica. */
-        void start(ReplicatedActor<?> actor);
-
-        /** Stops a replica. */
-        void stop(String group);
-
-        /** Spawns an actor that belongs to the node. */
-        ActorRef<Object> spawn(org.apache.pekko.actor.Props props, String name);
-
-        /** Returns the node's checks of splits. */
-        SplitChecks checks();
-    }
-
     private final Entity<Command, ?> entity;
     private final EntityTypeRouter router;
-
-    /** @deprecated pass a {@link Raft}, which a simulation can now assemble */
-    @Deprecated
-    public SimulatedEntityType(ActorSystem<?> system, Node node, Entity<Command, ?> entity) {
-        this.entity = entity;
-        this.router =
-                new EntityTypeRouter(new NodeAdapter(system, node), entity.typeKey(), EntityCommands::routingIdOf);
-    }
 
     /** Creates the client side of the type on the node {@code raft}. */
     public SimulatedEntityType(Raft raft, Entity<Command, ?> entity) {
@@ -222,89 +179,5 @@ public final class SimulatedEntityType<Command> {
             throws KryoSerializationException {
         EntityRecord record = ((EntityTable) state).find(key.sliceOf(entityId), entityId);
         return record == null ? Optional.empty() : Optional.of(record.state(codec));
-    }
-
-    private static final class NodeAdapter extends EntityNode {
-
-        private final Node node;
-
-        NodeAdapter(ActorSystem<?> system, Node node) {
-            super(system);
-            this.node = node;
-        }
-
-        @Override
-        public String name() {
-            return node.name();
-        }
-
-        @Override
-        public long nanoTime() {
-            return node.nanoTime();
-        }
-
-        @Override
-        public ActorRef<Object> ref(String group) {
-            return node.ref(group);
-        }
-
-        @Override
-        public <T> CompletionStage<T> read(
-                String group,
-                Consistency consistency,
-                Function<ActorRef<T>, EntityCommand<?>> command,
-                Duration timeout) {
-            return CompletionStageConverter.direct(AskPattern.<Object, T>ask(
-                    ref(group),
-                    replyTo -> node.readRequest(consistency, command.apply(replyTo)),
-                    timeout,
-                    system().scheduler()));
-        }
-
-        @Override
-        public void start(ReplicatedActor<?> actor) {
-            node.start(actor);
-        }
-
-        @Override
-        public void hideUntil(String group, CompletionStage<?> isInUse) {
-            // A simulated node reports no health.
-        }
-
-        @Override
-        public void host(HostedType type) {
-            type.startOwnGroups(); // Such a node has no shared logs.
-        }
-
-        @Override
-        public ActorRef<Object> directRef(String group) {
-            return ref(group);
-        }
-
-        @Override
-        public Optional<String> logOf(String group) {
-            return Optional.empty();
-        }
-
-        @Override
-        public Optional<String> whyUnknown(EntityTypeKey<?> key) {
-            return Optional.empty();
-        }
-
-        @Override
-        public void stop(String group) {
-            node.stop(group);
-        }
-
-        @Override
-        public Consumer<GroupLayout> layoutStore(EntityTypeKey<?> key, Consumer<GroupLayout> onRead) {
-            return node.spawn(GroupCountStore.props(GroupCountStore.persistenceId(key, node.name()), onRead), "layout")
-                    ::tell;
-        }
-
-        @Override
-        public SplitChecks checks() {
-            return node.checks();
-        }
     }
 }

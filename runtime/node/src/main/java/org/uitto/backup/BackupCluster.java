@@ -3,7 +3,6 @@ package org.uitto.backup;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -36,14 +35,6 @@ public interface BackupCluster {
     default CompletionStage<List<String>> possibleHolders(Duration timeout) {
         return CompletableFuture.completedFuture(contacts());
     }
-
-    /**
-     * Returns the started groups of the node at {@code contact}, each with the member addresses known to that node.
-     *
-     * @deprecated it omits the stored groups; use {@link #census}
-     */
-    @Deprecated
-    CompletionStage<Map<GroupId, Set<String>>> groups(String contact, Duration timeout);
 
     /** Returns the member addresses of {@code group} that are known to this system. */
     List<String> contactsOf(GroupId group);

@@ -18,12 +18,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.backup.internal.BackupSettings;
 import org.uitto.backup.internal.ObjectStore;
 import org.uitto.folder.internal.PrivateFolders;
 import org.uitto.platform.Platform;
 
 /** Reads the continuous backups in a bucket or a directory. Changes nothing there. Every method blocks. Not thread-safe. */
+@InternalApi
 public final class BackupLocation implements Closeable {
 
     /** The most by which the clock of the caller may be behind a time that it accepts. */

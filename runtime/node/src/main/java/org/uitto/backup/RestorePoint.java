@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.backup.internal.BackupSettings;
 
 /**
@@ -21,6 +22,7 @@ import org.uitto.backup.internal.BackupSettings;
  * @param cutDuration it contains no write that started more than this long after {@code time}
  * @param bytes the size of its object
  */
+@InternalApi
 public record RestorePoint(long sequence, long fullSequence, Instant time, Duration cutDuration, long bytes) {
     private static final DateTimeFormatter STAMP =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);

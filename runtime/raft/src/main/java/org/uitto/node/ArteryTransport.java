@@ -10,7 +10,6 @@ import java.util.SortedSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -32,7 +31,6 @@ import org.uitto.log.store.SnapshotTransfer;
 import org.uitto.node.NodeHub.Outgoing;
 import org.uitto.node.NodeHub.Quiesces;
 import org.uitto.node.NodeHub.Wakes;
-import org.uitto.node.internal.ArteryRemoting;
 import org.uitto.node.internal.Remoting;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.role.internal.PeerTransport;
@@ -77,44 +75,14 @@ public final class ArteryTransport implements PeerTransport {
             Supplier<Duration> time,
             Supplier<List<String>> unconfirmed,
             BooleanSupplier isNonMember,
-            BiPredicate<PeerEnvelope, Runnable> admits) {
-        /** Describes a search that admits every sender. */
-        public Discovery(
-                List<Contact> nodes,
-                Supplier<Duration> time,
-                Supplier<List<String>> unconfirmed,
-                BooleanSupplier isNonMember) {
-            this(nodes, time, unconfirmed, isNonMember, (_, _) -> true);
-        }
-
-        /** Describes a search that lasts as long as the log is empty. */
-        public Discovery(List<Contact> nodes, Supplier<Duration> time, Supplier<List<String>> unconfirmed) {
-            this(nodes, time, unconfirmed, () -> false);
-        }
-
-        /** Describes a search that ends after {@code time}, whether or not the nodes reply. */
-        public Discovery(List<Contact> nodes, Supplier<Duration> time) {
-            this(nodes, time, List::of);
-        }
-    }
+            BiPredicate<PeerEnvelope, Runnable> admits) {}
 
     /**
-     * Creates the transport for {@code group}.
+     * Creates the transport for {@code group}, which reaches the peers through {@code remoting}.
      *
      * @param contacts the addresses of its nodes
      * @param hub this node's hub
      */
-    public ArteryTransport(
-            ActorSystem<?> system,
-            Members members,
-            GroupId group,
-            GroupContacts contacts,
-            ActorRef<NodeHub.Message> hub,
-            Discovery discovery) {
-        this(system, new ArteryRemoting(system), members, group, contacts, hub, discovery);
-    }
-
-    /** Creates a transport that reaches the peers through {@code remoting}. */
     public ArteryTransport(
             ActorSystem<?> system,
             Remoting remoting,
@@ -132,36 +100,6 @@ public final class ArteryTransport implements PeerTransport {
         this.messages = LargeMessages.get(system);
     }
 
-    /** @deprecated the transport does not depend on the protocol version */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public ArteryTransport(
-            ActorSystem<?> system,
-            Members members,
-            GroupId group,
-            GroupContacts contacts,
-            ActorRef<NodeHub.Message> hub,
-            Discovery discovery,
-            IntSupplier agreedVersion) {
-        this(system, members, group, contacts, hub, discovery);
-    }
-
-    /**
-     * Creates a transport that does not look for an existing group before a bootstrap.
-     *
-     * @deprecated pass a {@link Discovery}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public ArteryTransport(
-            ActorSystem<?> system,
-            Members members,
-            GroupId group,
-            GroupContacts contacts,
-            ActorRef<NodeHub.Message> hub) {
-        this(system, members, group, contacts, hub, new Discovery(List.of(), () -> Duration.ZERO));
-    }
-
     @Override
     public void heardFrom(NodeId node, String address) {
         contacts.heardFrom(node, address);
@@ -172,10 +110,6 @@ public final class ArteryTransport implements PeerTransport {
     public void heardFromUndeclared(NodeId node, String address) {
         contacts.heardFromUndeclared(node, address);
     }
-
-    /** @deprecated has no effect */
-    @Deprecated
-    public void onPeerVersion(NodeId node, int version) {}
 
     @Override
     public Optional<String> whereabouts(NodeId node) {

@@ -1,7 +1,6 @@
 package org.uitto.node;
 
 import java.util.Optional;
-import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.annotation.InternalApi;
@@ -18,22 +17,10 @@ import org.apache.pekko.annotation.InternalApi;
 @InternalApi
 public record ReplicaAddress(Contact contact, int start) {
     private static final Pattern FORMAT = Pattern.compile("([^~]+)~([0-9]{1,9})");
-    private static final int MAX_FIRST_INCARNATION = 900_000_000;
 
     /** Returns the address of the node's replica with an unknown incarnation. */
     public static ReplicaAddress at(Contact contact) {
         return new ReplicaAddress(contact, 0);
-    }
-
-    /**
-     * Returns a random first incarnation number for a process, which is very unlikely to be close to that of another
-     * process.
-     *
-     * @deprecated incarnation numbers come from {@link org.uitto.pieces.MessageBatching#nextIncarnation}
-     */
-    @Deprecated
-    public static int drawnStart(RandomGenerator random) {
-        return 1 + random.nextInt(MAX_FIRST_INCARNATION);
     }
 
     /** Parses {@code host:port} or {@code host:port~incarnation}; empty if {@code text} is invalid. */

@@ -177,27 +177,6 @@ public final class LargeMessages implements Extension {
         tellInOrder(to, message, lengthBytes, name, true);
     }
 
-    /** @deprecated the route is ignored */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public <T> void tell(Route route, ActorRef<T> to, T message, int lengthBytes) {
-        tell(to, message, lengthBytes);
-    }
-
-    /** @deprecated the route is ignored */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public <T> void tellInOrder(Route route, ActorRef<T> to, T message, int lengthBytes, long name) {
-        tellInOrder(to, message, lengthBytes, name);
-    }
-
-    /** @deprecated the route is ignored */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public <T> void tellUrgently(Route route, ActorRef<T> to, T message, int lengthBytes, long name) {
-        tellUrgently(to, message, lengthBytes, name);
-    }
-
     private <T> void tellInOrder(ActorRef<T> to, T message, int lengthBytes, long name, boolean isUrgent) {
         if ((lengthBytes <= maxUnchunkedBytes && (waiting.isEmpty() || !waiting.containsKey(to))) || isLocal(to)) {
             to.tell(message);

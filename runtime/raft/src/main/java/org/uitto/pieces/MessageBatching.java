@@ -60,13 +60,6 @@ public final class MessageBatching implements Extension {
         return nextIncarnation++;
     }
 
-    /** @deprecated all messages are sent directly */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public Route routeFor(String group) {
-        return Route.DIRECT;
-    }
-
     private static final class ExtensionId extends AbstractExtensionId<MessageBatching> {
         @Override
         public MessageBatching createExtension(ExtendedActorSystem system) {

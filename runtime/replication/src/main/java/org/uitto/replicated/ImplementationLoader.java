@@ -1,6 +1,5 @@
 package org.uitto.replicated;
 
-import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.function.BiFunction;
 import org.apache.pekko.NotUsed;
@@ -9,11 +8,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.annotation.InternalApi;
-import org.apache.pekko.dispatch.MailboxType;
 import org.apache.pekko.japi.function.Function2;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.KryoRegistrar;
 
 /**
  * The operations that the public types of this package need from the engine. The engine depends on this package, so its
@@ -57,12 +54,6 @@ public abstract class ImplementationLoader {
      */
     protected abstract BiFunction<String, Object, Object> roundTrip(
             ReplicatedBehavior<?, ?, ?> behavior, ActorSystem<?> system);
-
-    /** Creates the mailbox type of proxies. */
-    protected abstract MailboxType proxyMailbox(org.apache.pekko.actor.ActorSystem.Settings settings, Config config);
-
-    /** Creates the registrar of the messages between proxies and replicas. */
-    protected abstract KryoRegistrar registrar();
 
     /** Returns what runs in an ordinary actor that was spawned with {@code behavior}. By default it refuses the behavior. */
     protected <Command> Behavior<Command> spawned(

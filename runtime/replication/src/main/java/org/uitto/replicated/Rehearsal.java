@@ -7,6 +7,7 @@ import org.apache.pekko.actor.Nobody$;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.internal.effect.Decider;
 import org.uitto.replicated.internal.effect.Decision;
@@ -23,6 +24,7 @@ import org.uitto.replicated.internal.effect.Step;
  * @deprecated use {@code org.uitto.testkit.ReplicatedBehaviorTestKit}. It has the same methods, with {@code replyTo()} for {@link #asker}
  */
 @Deprecated(since = "0.6.0")
+@InternalApi
 public final class Rehearsal<Command, Event, State> {
     private final ReplicatedBehavior<Command, Event, State> behavior;
     private final State emptyState;

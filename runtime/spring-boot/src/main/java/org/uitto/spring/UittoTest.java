@@ -22,7 +22,7 @@ import org.springframework.core.annotation.AliasFor;
 @Import(TemporaryNodeSettings.class)
 @ExtendWith({FreshNodeExtension.class, DeleteEntitiesExtension.class})
 public @interface UittoTest {
-    /** Returns whether {@link org.uitto.testkit.entity.EntityCleaner} empties all entity types before each test and its {@code @BeforeEach} methods. It needs JUnit Jupiter. */
+    /** Returns whether {@link org.uitto.testkit.entity.EntityCleaner} empties all entity types before each test and its {@code @BeforeEach} methods. It needs JUnit Jupiter and {@code uitto-testkit}. */
     boolean deleteEntities() default false;
 
     /** Returns whether each test starts the application again, with no entities. It needs JUnit Jupiter. */

@@ -30,12 +30,6 @@ class ArtifactsByMavenTest {
     private static final String CLASS_PATH = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath";
     private static final long REDIS_LIMIT_BYTES = 8_000_000;
 
-    private static final String WITHOUT_TEST_KIT = """
-            <exclusions>
-              <exclusion><groupId>org.uitto</groupId><artifactId>uitto-testkit</artifactId></exclusion>
-            </exclusions>
-            """;
-
     /** Requires only the modules whose types the tutorial's code uses. */
     private static final String MODULE_DESCRIPTOR = """
             open module com.example {
@@ -161,9 +155,6 @@ class ArtifactsByMavenTest {
         Path project = Files.createTempDirectory(folder, "module");
         Tutorial tutorial = new Tutorial();
         tutorial.writeTo(project);
-        Path pom = project.resolve("pom.xml");
-        String runtime = "<artifactId>uitto-runtime</artifactId>";
-        Files.writeString(pom, Files.readString(pom).replace(runtime, runtime + WITHOUT_TEST_KIT));
         Files.writeString(project.resolve("src/main/java/module-info.java"), MODULE_DESCRIPTOR);
 
         maven.run(project, "mvn -q compile " + CLASS_PATH + " -DincludeScope=runtime -Dmdep.outputFile=runtime.txt");

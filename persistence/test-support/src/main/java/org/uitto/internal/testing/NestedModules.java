@@ -3,7 +3,7 @@ package org.uitto.internal.testing;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The modules that {@code uitto-runtime} consists of, for tests that read the files of the checkout. */
+/** The modules that {@code uitto-runtime} consists of, and the test kit, for tests that read the files of the checkout. */
 public final class NestedModules {
     /** Their folders below the top of the checkout, from the lowest module up. */
     public static final List<String> FOLDERS = List.of(

@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param entities the number of entities that have everything that the old application stored for them
  * @param events the number of old events that this run has imported, not counting those that a snapshot replaced
- * @param leftOut the number of skipped entities: those that lack events, including expected ones that were not found
+ * @param skipped the number of skipped entities: those that lack events, including expected ones that were not found
  * @param reasons the reason for each of the first 1,000 skipped entities, by persistence id
  * @param warnings what the run could not verify, each with a remedy; ignored by {@link #equals}
  */
 public record ImportOutcome(
-        long entities, long events, long leftOut, Map<String, String> reasons, List<String> warnings) {
+        long entities, long events, long skipped, Map<String, String> reasons, List<String> warnings) {
     /** Copies the collections. */
     public ImportOutcome {
         reasons = Collections.unmodifiableMap(new TreeMap<>(reasons));
@@ -25,13 +25,13 @@ public record ImportOutcome(
     }
 
     /** Creates an outcome without warnings. */
-    public ImportOutcome(long entities, long events, long leftOut, Map<String, String> reasons) {
-        this(entities, events, leftOut, reasons, List.of());
+    public ImportOutcome(long entities, long events, long skipped, Map<String, String> reasons) {
+        this(entities, events, skipped, reasons, List.of());
     }
 
     /** Returns whether no entity was skipped and there is no warning. */
     public boolean isComplete() {
-        return leftOut == 0 && warnings.isEmpty();
+        return skipped == 0 && warnings.isEmpty();
     }
 
     /** Compares the counts and the reasons, but not the warnings, so that comparisons written before there were any still hold. */
@@ -40,35 +40,19 @@ public record ImportOutcome(
         return other instanceof ImportOutcome outcome
                 && entities == outcome.entities
                 && events == outcome.events
-                && leftOut == outcome.leftOut
+                && skipped == outcome.skipped
                 && reasons.equals(outcome.reasons);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(entities, events, leftOut, reasons);
+        return Objects.hash(entities, events, skipped, reasons);
     }
 
     /** Returns the counts and the warnings as text. */
     @Override
     public String toString() {
-        return entities + " entities are complete, " + events + " events were imported, " + leftOut
+        return entities + " entities are complete, " + events + " events were imported, " + skipped
                 + " entities were skipped" + (warnings.isEmpty() ? "" : ". Warnings: " + String.join(" ", warnings));
-    }
-
-    /** Returns the number of entities that were not imported. */
-    public long skipped() {
-        return leftOut;
-    }
-
-    /**
-     * Returns the number of entities that were not imported.
-     *
-     * @deprecated use {@link #skipped}
-     */
-    @Deprecated(since = "0.6.0")
-    @Override
-    public long leftOut() {
-        return leftOut;
     }
 }

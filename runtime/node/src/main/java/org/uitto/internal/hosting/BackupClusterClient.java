@@ -129,16 +129,6 @@ public final class BackupClusterClient implements BackupCluster, Recovery.Access
     }
 
     @Override
-    @Deprecated
-    public CompletionStage<Map<GroupId, Set<String>>> groups(String contact, Duration timeout) {
-        return adminClient
-                .census()
-                .node(contact, CensusScope.STARTED, timeout)
-                .thenApply(node -> node.replicas().stream()
-                        .collect(Collectors.toMap(GroupStatus::group, BackupClusterClient::contacts)));
-    }
-
-    @Override
     public CompletionStage<Census> census(
             Collection<String> addresses, Set<String> skipped, CensusScope scope, Duration timeout) {
         UnaryOperator<Collection<String>> asked = all ->

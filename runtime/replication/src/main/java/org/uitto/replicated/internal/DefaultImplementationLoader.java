@@ -1,6 +1,5 @@
 package org.uitto.replicated.internal;
 
-import com.typesafe.config.Config;
 import java.lang.reflect.Constructor;
 import java.time.Duration;
 import java.util.function.BiFunction;
@@ -9,11 +8,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.TypedActorContext;
-import org.apache.pekko.dispatch.MailboxType;
 import org.apache.pekko.japi.function.Function2;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.KryoRegistrar;
 import org.uitto.replicated.ImplementationLoader;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
@@ -21,8 +18,6 @@ import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.behavior.RehearsedBehavior;
 import org.uitto.replicated.internal.codec.StoredValueCodec;
 import org.uitto.replicated.internal.proxy.CommandFlowGraphStage;
-import org.uitto.replicated.internal.proxy.ProxyMailbox;
-import org.uitto.replicated.internal.serialization.ReplicatedKryoRegistrar;
 
 /** The implementation of {@link ImplementationLoader}, which loads it by name. */
 public final class DefaultImplementationLoader extends ImplementationLoader {
@@ -68,15 +63,5 @@ public final class DefaultImplementationLoader extends ImplementationLoader {
             throw new LinkageError(
                     "Cannot load Uitto's test kit. Keep all classes of uitto-testkit on the class path.", e);
         }
-    }
-
-    @Override
-    protected MailboxType proxyMailbox(org.apache.pekko.actor.ActorSystem.Settings settings, Config config) {
-        return new ProxyMailbox(settings, config);
-    }
-
-    @Override
-    protected KryoRegistrar registrar() {
-        return new ReplicatedKryoRegistrar();
     }
 }

@@ -17,13 +17,6 @@ public sealed interface Fault {
      */
     ActiveFault inject(Testbed testbed, Optional<String> leader) throws InterruptedException;
 
-    /** @deprecated use {@link #inject} */
-    @Deprecated
-    default Ongoing begin(Testbed testbed, Optional<String> leader) throws InterruptedException {
-        ActiveFault active = inject(testbed, leader);
-        return new Ongoing(active.nemesis(), active.description(), active.nodes(), active.undo()::run);
-    }
-
     /** Kills processes, which stay down for the duration of the fault. */
     record Kill(Victims victims) implements Fault {
         @Override

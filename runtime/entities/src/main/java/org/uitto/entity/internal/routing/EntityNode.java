@@ -33,7 +33,7 @@ import org.uitto.replicated.internal.protocol.ProxyInput.GetLocalToken;
 import org.uitto.replicated.internal.protocol.ProxyInput.LocalToken;
 
 /** The access of entity types to the replicated actors of one node or client.  Thread-safe. */
-public class EntityNode {
+public final class EntityNode {
     private final ActorSystem<?> system;
     private final Supplier<Raft> raft;
 
@@ -50,7 +50,7 @@ public class EntityNode {
         this.system = system;
     }
 
-    public final ActorSystem<?> system() {
+    public ActorSystem<?> system() {
         return system;
     }
 

@@ -9,16 +9,6 @@ import org.uitto.replicated.ReplicatedBehavior;
  */
 public interface ProtocolVersionAware {
     /**
-     * Has no effect.
-     *
-     * @deprecated a new group starts with the version of its cluster
-     */
-    @Deprecated
-    default int initialProtocolVersion() {
-        return 1;
-    }
-
-    /**
      * Receives the version that the group has agreed on, before the first command or event. Any thread may read it, and it never
      * decreases.
      *

@@ -39,5 +39,13 @@ public final class ProtocolVersion {
     /** The latest version that this node supports. */
     public static final int PRESENT = NINTH;
 
+    /** The oldest version that this node writes and sends. The first election raises a group with an older one to it. */
+    public static final int OLDEST = EIGHTH;
+
     private ProtocolVersion() {}
+
+    /** Returns the oldest version of a node that supports versions up to {@code supported}. A simulation runs earlier releases that way. */
+    public static int oldestOf(int supported) {
+        return supported >= NINTH ? OLDEST : FIRST;
+    }
 }

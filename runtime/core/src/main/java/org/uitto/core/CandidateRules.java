@@ -1,5 +1,6 @@
 package org.uitto.core;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -75,8 +76,12 @@ public final class CandidateRules extends Rules<Candidate> {
                 ReadRounds.NONE,
                 Transfers.NONE,
                 false);
-        return Transition.to(leader)
-                .write(new EntriesAppended(last, List.of(new EntryBatch(noOp, firstEntryOfTerm()))));
+        List<EntryBatch> entries = new ArrayList<>(List.of(new EntryBatch(noOp, firstEntryOfTerm())));
+        ProtocolUpgradeRules.raise(node)
+                .ifPresent(raised -> entries.add(new EntryBatch(
+                        new LogPosition(state.term(), noOp.index() + 1),
+                        Payloads.single(EntryKind.CONFIGURATION, raised.toBytes()))));
+        return Transition.to(leader).write(new EntriesAppended(last, entries));
     }
 
     /**

@@ -59,8 +59,19 @@ public record NodeView(
      */
     boolean wasVoterBefore(long commitIndex) {
         long newest = log.configurationIndex();
-        return newest > commitIndex
-                && log.configurationAt(newest - 1).orElse(initial).isVoter(self);
+        return newest > commitIndex && configurationBefore(newest).isVoter(self);
+    }
+
+    /** Skips the raise of an old group, which may follow a change of members that is not committed yet. */
+    private Configuration configurationBefore(long newest) {
+        Configuration before = log.configurationAt(newest - 1).orElse(initial);
+        if (before.version() >= storages.oldestVersion()) {
+            return before;
+        }
+        return log.configurations()
+                .filter(each -> !each.speaking(configuration().version()).equals(configuration()))
+                .reduce((_, later) -> later)
+                .orElse(before);
     }
 
     /**

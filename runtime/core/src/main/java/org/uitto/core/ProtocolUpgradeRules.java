@@ -6,9 +6,9 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.uitto.core.Transition.Refusal;
+import org.uitto.log.Configuration;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 
 /**
  * Decides when a group may upgrade its protocol version: once every member is reachable and supports that version. Not
@@ -25,21 +25,32 @@ record ProtocolUpgradeRules(NodeView node, Set<NodeId> responsive) {
 
     /**
      * Returns the version of a new group: the highest that all members accept. If a member has declared none, the result is empty in
-     * the first terms, and then the lowest possible version, so that a majority can elect a leader.
+     * the first terms, and then the oldest version, so that a majority can elect a leader.
      */
     static OptionalInt initialVersion(NodeView node, long term) {
         SortedSet<Integer> declared = new TreeSet<>(Set.of(node.storages().initialVersion()));
         node.configuration()
                 .peersOf(node.self())
                 .forEach(peer -> declared.add(node.storages().versionOf(peer)));
-        if (declared.contains(ProtocolVersion.FIRST)) {
-            return OptionalInt.of(ProtocolVersion.FIRST);
-        }
-        if (term > TERMS_TO_WAIT && node.storages().initialVersion() != 0 && declared.remove(0)) {
-            // All members of the group of a split support the version that introduced splits.
-            declared.add(node.limits().compactsFirstEntry() ? ProtocolVersion.THIRD : ProtocolVersion.FIRST);
+        int oldest = node.storages().oldestVersion();
+        boolean isLowest = !declared.subSet(1, oldest + 1).isEmpty();
+        boolean hasWaited = term > TERMS_TO_WAIT && node.storages().initialVersion() != 0;
+        if (isLowest || (declared.contains(0) && hasWaited)) {
+            return OptionalInt.of(oldest);
         }
         return declared.contains(0) ? OptionalInt.empty() : OptionalInt.of(declared.first());
+    }
+
+    /**
+     * Returns the configuration with which a new leader raises an old group to the oldest version that it works with; empty for any
+     * other group. The members stay the same, so the entry need not wait for the commit of an earlier configuration.
+     */
+    static Optional<Configuration> raise(NodeView node) {
+        int oldest = node.storages().oldestVersion();
+        return node.log()
+                .configurationAt(Long.MAX_VALUE)
+                .filter(present -> present.version() < oldest)
+                .map(present -> present.speaking(oldest));
     }
 
     /**

@@ -4,7 +4,6 @@ import java.util.Optional;
 import org.apache.pekko.annotation.InternalApi;
 import org.uitto.log.GroupIdentity;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.log.StorageId;
 import org.uitto.log.StorageRecord;
 import org.uitto.log.internal.NodeIncarnation;
@@ -40,9 +39,10 @@ public interface StorageView {
     int versionOf(NodeId peer);
 
     /** Returns the highest protocol version that this node accepts for the group's first configuration; 0 if it does not know yet. */
-    default int initialVersion() {
-        return ProtocolVersion.FIRST;
-    }
+    int initialVersion();
+
+    /** Returns the oldest protocol version that this node works with. */
+    int oldestVersion();
 
     /** Returns an unused storage id, for a storage that needs a new one. */
     StorageId unusedName();

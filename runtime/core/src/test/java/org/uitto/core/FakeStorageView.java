@@ -15,6 +15,7 @@ final class FakeStorageView implements StorageView {
     private final Map<NodeId, Integer> versions = new HashMap<>();
     private StorageRecord record;
     int initialVersion = 1;
+    int oldestVersion = 1;
 
     FakeStorageView(NodeId self) {
         this.record = StorageRecord.initial(storageOf(self))
@@ -82,6 +83,11 @@ final class FakeStorageView implements StorageView {
     @Override
     public StorageId unusedName() {
         return new StorageId(record.own().value() + 1_000);
+    }
+
+    @Override
+    public int oldestVersion() {
+        return oldestVersion;
     }
 
     @Override

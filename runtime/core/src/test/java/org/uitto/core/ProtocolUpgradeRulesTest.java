@@ -10,6 +10,7 @@ import static org.uitto.core.SoloNode.C;
 import static org.uitto.core.SoloNode.D;
 import static org.uitto.core.SoloNode.THREE;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,7 @@ import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.log.TermAndVote;
 import org.uitto.log.internal.InMemoryLog;
+import org.uitto.log.internal.LogRewriter;
 
 /** Tests when a leader upgrades the group's protocol version. Node a leads b and c in term 2. */
 class ProtocolUpgradeRulesTest {
@@ -127,17 +129,31 @@ class ProtocolUpgradeRulesTest {
         assertEquals(3, node.view.configuration().version());
     }
 
-    @ParameterizedTest
-    @CsvSource({"false, 1", "true, 3"})
-    void aMajorityEventuallyStartsWithTheLowestPossibleVersion(boolean isFromSplit, int expected) {
-        ProtocolLimits limits = new ProtocolLimits(100, 200, 50, 100_000, 2, 1_000_000, 1, 90, isFromSplit);
+    @Test
+    void aMajorityEventuallyStartsWithTheOldestVersion() {
         Candidate candidate = new Candidate(new TermAndVote(4, Optional.of(A)), 0, Set.of(A));
-        SoloNode node = new SoloNode(A, THREE, new InMemoryLog(), candidate, limits);
-        node.storages.initialVersion = 4;
-        node.storages.setVersion(B, 4);
+        SoloNode node = new SoloNode(A, THREE, new InMemoryLog(), candidate);
+        node.storages.oldestVersion = 8;
+        node.storages.initialVersion = 9;
+        node.storages.setVersion(B, 9);
 
         node.on(new RequestVoteReply(4, B, true));
 
-        assertEquals(Optional.of(expected), node.log.configurationAt(1).map(Configuration::version));
+        assertEquals(Optional.of(8), node.log.configurationAt(1).map(Configuration::version));
+    }
+
+    @Test
+    void aLeaderThatHasRaisedTheGroupAfterItsOwnRemovalStillStandsForElection() {
+        Configuration three = Configuration.of(THREE);
+        Configuration withoutA = Configuration.of(Set.of(B, C));
+        InMemoryLog log = new InMemoryLog();
+        for (Configuration each : List.of(three, withoutA, withoutA.speaking(8))) {
+            log.apply(LogRewriter.configurationEntry(log.last(), 1, each));
+        }
+        SoloNode node = new SoloNode(
+                A, THREE, log, new RoleState.Follower(new TermAndVote(1, Optional.empty()), 1, Optional.empty()));
+        node.storages.oldestVersion = 8;
+
+        assertTrue(node.view.wasVoterBefore(1));
     }
 }

@@ -270,7 +270,8 @@ final class ReplicaFactory {
             this.contacts = new GroupContacts(settings.members(), bootstrap);
             Runnable restart = () -> supervisor.restart(group, number);
             this.version = new AgreedProtocolVersion(
-                    () -> system.scheduler().scheduleOnce(Duration.ZERO, restart, system.executionContext()));
+                    () -> system.scheduler().scheduleOnce(Duration.ZERO, restart, system.executionContext()),
+                    settings.raft().oldestVersion());
             this.removal = new RemovalObserver(system, self, restart);
             this.localHistory =
                     new LocalHistory(() -> supervisor.actorOf(group).isPresent(), () -> !contacts.isLeftOut(self));

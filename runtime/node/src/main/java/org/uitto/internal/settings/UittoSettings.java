@@ -315,15 +315,16 @@ public record UittoSettings(
         if (text.equals("auto")) {
             return ProtocolVersion.PRESENT;
         }
-        return IntStream.rangeClosed(ProtocolVersion.FIRST, ProtocolVersion.PRESENT)
+        return IntStream.rangeClosed(ProtocolVersion.OLDEST, ProtocolVersion.PRESENT)
                 .filter(version -> text.equals(Integer.toString(version)))
                 .findFirst()
                 .orElseThrow(() -> SettingException.at(
                         config,
                         path,
                         "\"" + text
-                                + "\" is not a protocol version that this Uitto version supports. Set it to auto, or to a whole number from 1 to "
-                                + ProtocolVersion.PRESENT + "; see docs/reference/earlier-versions.md."));
+                                + "\" is not a protocol version that this Uitto version supports. Set it to auto, or to a whole number from "
+                                + ProtocolVersion.OLDEST + " to "
+                                + ProtocolVersion.PRESENT + "; see docs/operate/upgrade.md."));
     }
 
     /** Returns the duration at {@code path}, or zero if it is {@code off}. */

@@ -71,7 +71,10 @@ record ForcedReconfiguration(Recovered current, NodeId self, Platform platform) 
         if (log.snapshot().isPresent()) {
             StoredSnapshot snapshot = log.snapshot().get();
             base = snapshot.position();
-            changes.add(new PrefixCompacted(withConfiguration(configuration, snapshot), base));
+            // The version of a snapshot selects how its data is checked.
+            Configuration ofSnapshot =
+                    configuration.speaking(snapshot.info().configuration().version());
+            changes.add(new PrefixCompacted(withConfiguration(ofSnapshot, snapshot), base));
         }
         cleaned(log, base).ifPresent(changes::add);
         long nowMillis = platform.currentTimeMillis();

@@ -26,7 +26,8 @@ public final class AgreedProtocolVersion implements RoleObserver {
     private final List<Waiter> waiters = new ArrayList<>();
     private final Runnable restart;
 
-    private volatile int agreed = ProtocolVersion.FIRST;
+    private final OldDataTracker oldData;
+    private volatile int agreed = ProtocolVersion.OLDEST;
     private volatile boolean isKnown;
 
     /** The index of the last configuration that was examined; used by the Raft actor only. */
@@ -40,10 +41,20 @@ public final class AgreedProtocolVersion implements RoleObserver {
 
     /** @param restart restarts the replica; must not block */
     public AgreedProtocolVersion(Runnable restart) {
-        this.restart = restart;
+        this(restart, ProtocolVersion.OLDEST);
     }
 
-    /** Returns the agreed version. */
+    /** @param oldest see {@link RaftSettings#oldestVersion()} */
+    public AgreedProtocolVersion(Runnable restart, int oldest) {
+        this.restart = restart;
+        this.oldData = new OldDataTracker(oldest);
+    }
+
+    public OldDataTracker oldData() {
+        return oldData;
+    }
+
+    /** Returns the agreed version; for an old group, the one to which it will be raised. */
     public int get() {
         return agreed;
     }
@@ -79,6 +90,7 @@ public final class AgreedProtocolVersion implements RoleObserver {
     public void onStarted(RoleState initial, LogView log) {
         log.configurations().mapToInt(Configuration::version).max().ifPresent(this::advanceTo);
         isKnown = log.configurationIndex() > 0 && !(initial instanceof Newcomer);
+        oldData.update(log, initial.commitIndex());
     }
 
     @Override
@@ -86,7 +98,7 @@ public final class AgreedProtocolVersion implements RoleObserver {
         long index = log.configurationIndex();
         if (isTentative) {
             int newest = log.configurationAt(Long.MAX_VALUE)
-                    .map(Configuration::version)
+                    .map(configuration -> Math.max(configuration.version(), ProtocolVersion.OLDEST))
                     .orElse(agreed);
             if (newest < agreed) {
                 agreed = newest;
@@ -106,6 +118,7 @@ public final class AgreedProtocolVersion implements RoleObserver {
         if (!isKnown && index > 0 && index == seenIndex && !(transition.next() instanceof Newcomer)) {
             isKnown = true;
         }
+        oldData.update(log, transition.next().commitIndex());
     }
 
     @Override

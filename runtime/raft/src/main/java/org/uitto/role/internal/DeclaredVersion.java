@@ -1,7 +1,6 @@
 package org.uitto.role.internal;
 
 import org.uitto.log.Configuration;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.log.internal.LogView;
 
 /**
@@ -18,15 +17,21 @@ record DeclaredVersion(RaftSetup setup, LogView log) {
         if (wanted == SenderGroupAndVersion.UNKNOWN_VERSION) {
             return wanted;
         }
-        // An inherited state is already in the formats of the version that introduced splits.
-        int lowest = setup.inheritsState() ? ProtocolVersion.THIRD : ProtocolVersion.FIRST;
-        return Math.min(Math.max(wanted, lowest), setup.settings().version());
+        return Math.clamp(
+                wanted, setup.settings().oldestVersion(), setup.settings().version());
     }
 
     /** @param hasIdentity whether this node has recorded the group's identity, which is committed after the first configuration */
     int inMessages(boolean hasIdentity) {
-        return hasIdentity || !setup.configuration().isVoter(setup.self())
+        return hasIdentity || isEstablished() || !setup.configuration().isVoter(setup.self())
                 ? setup.settings().version()
                 : initial();
+    }
+
+    /** A group of Uitto 0.1 has no identity, but is not new. Its members must not take each other for an earlier release. */
+    private boolean isEstablished() {
+        return log.snapshot().isPresent()
+                || log.configurations()
+                        .anyMatch(each -> each.version() < setup.settings().oldestVersion());
     }
 }

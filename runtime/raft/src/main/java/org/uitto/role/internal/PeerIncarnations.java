@@ -45,6 +45,7 @@ final class PeerIncarnations implements StorageView {
     private final ForeignGroupFilter groupFilter;
     private final long silenceNanos;
     private final IntSupplier initialVersion;
+    private final int oldestVersion;
     private StorageRecord record;
     private NodeIncarnation ownIncarnation;
 
@@ -61,7 +62,9 @@ final class PeerIncarnations implements StorageView {
             LongSupplier random,
             ForeignGroupFilter groupFilter,
             long silenceNanos,
-            IntSupplier initialVersion) {
+            IntSupplier initialVersion,
+            int oldestVersion) {
+        this.oldestVersion = oldestVersion;
         this.record = record;
         this.ownIncarnation = ownIncarnation;
         this.random = random;
@@ -146,6 +149,11 @@ final class PeerIncarnations implements StorageView {
     @Override
     public StorageId unusedName() {
         return StorageId.drawn(random.getAsLong());
+    }
+
+    @Override
+    public int oldestVersion() {
+        return oldestVersion;
     }
 
     @Override

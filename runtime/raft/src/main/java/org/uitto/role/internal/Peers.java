@@ -28,6 +28,7 @@ final class Peers {
     private final LogView log;
     private final DeclaredVersion version;
     private final GroupNameConflictTracker foreignNodes;
+    private final PeerVersionFilter versions;
     private final long expiryNanos;
 
     /** The group of the first leader that a node without an identity has followed. It must not mix the logs or terms of two groups. */
@@ -46,11 +47,22 @@ final class Peers {
         this.foreignNodes = new GroupNameConflictTracker(expiryNanos);
         // A node with nothing else to send sends a hello on each election timeout.
         this.storages = new PeerIncarnations(
-                record, ownStart, setup.random()::nextLong, groupFilter, 2 * maxTimeoutNanos, version::initial);
+                record,
+                ownStart,
+                setup.random()::nextLong,
+                groupFilter,
+                2 * maxTimeoutNanos,
+                version::initial,
+                setup.settings().oldestVersion());
+        this.versions = new PeerVersionFilter(setup, logger, log);
     }
 
     PeerIncarnations storages() {
         return storages;
+    }
+
+    PeerVersionFilter versions() {
+        return versions;
     }
 
     /** Sends a message, without any guarantee of delivery. */

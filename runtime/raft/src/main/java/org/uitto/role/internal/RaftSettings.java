@@ -77,6 +77,11 @@ public record RaftSettings(
                 ProtocolVersion.PRESENT);
     }
 
+    /** Returns the oldest protocol version that the node works with. */
+    public int oldestVersion() {
+        return ProtocolVersion.oldestOf(version);
+    }
+
     /** Returns the settings that the rules need. */
     ProtocolLimits limits(boolean compactsFirstEntry) {
         return new ProtocolLimits(

@@ -114,6 +114,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
             case Propose propose -> onPropose(propose);
             case ConfirmReads confirm -> onConfirmReads(confirm);
             case RaftInput.RequestReadIndex request -> onRequestReadIndex(request);
+            case LeaderQuiescent _ when node.peers().versions().isGroupOld() -> this; // It needs an election.
             case LeaderQuiescent quiescent -> decide(rules -> rules.onLeaderQuiescent(quiescent.leader()));
             case Wake _ -> decide(Rules::onWake);
             case PeerCrashed crashed -> onPeerCrashed(crashed);
@@ -189,7 +190,10 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
         ForeignGroupFilter.Origin origin = node.peers().originOf(envelope);
         if (origin != ForeignGroupFilter.Origin.PEER) {
             return onForeignMessage(envelope, origin);
-        } else if (node.bootstrapGuard().delays(envelope)) {
+        } else if (node.peers().versions().needsDeclaration(envelope)) {
+            return onForeignMessage(envelope, ForeignGroupFilter.Origin.UNDECLARED);
+        } else if (node.peers().versions().drops(envelope)
+                || node.bootstrapGuard().delays(envelope)) {
             return this;
         }
         boolean isFirst = node.storages().latestStart(message.from()).isEmpty();
@@ -334,7 +338,10 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
     private Behavior<RaftInput> onGetStatus(GetStatus request) {
         GroupStatus status = node.status(reportedState(), GroupStatus.Role.of(state), Optional.empty());
         Optional<String> conflict = node.peers().conflict(weight());
-        request.replyTo().tell(conflict.isPresent() ? status.withTrouble(conflict.get(), true) : status);
+        request.replyTo()
+                .tell(conflict.map(text -> status.withTrouble(text, true))
+                        .or(() -> node.peers().versions().obstacle().map(status::withTrouble))
+                        .orElse(status));
         return this;
     }
 

@@ -28,12 +28,12 @@ class AgreedProtocolVersionTest {
         AtomicInteger restarts = new AtomicInteger();
         AgreedProtocolVersion version = new AgreedProtocolVersion(restarts::incrementAndGet);
         RoleState first = new RoleState.Follower(new TermAndVote(1, Optional.empty()), 0, Optional.empty());
-        version.onTransition(first, Transition.to(first), logWithFirstEntry(1, 3));
-        assertEquals(3, version.get());
+        version.onTransition(first, Transition.to(first), logWithFirstEntry(1, 9));
+        assertEquals(9, version.get());
 
         RoleState second = new RoleState.Follower(new TermAndVote(2, Optional.empty()), 1, Optional.empty());
         version.onTransition(first, Transition.to(second), logWithFirstEntry(2, 1));
-        assertEquals(1, version.get());
+        assertEquals(8, version.get());
 
         version.onDurable(new Persisted(1, new LogPosition(1, 1), second.current()));
         assertEquals(0, restarts.get());

@@ -206,7 +206,7 @@ final class NodeFixture implements AutoCloseable {
                 },
                 _ -> true,
                 inheritsState,
-                () -> ProtocolVersion.FIRST,
+                () -> ProtocolVersion.OLDEST,
                 new SnapshotFolders(SnapshotDisk.none(), new NodeId("a"), new GroupId("g"), () -> 0));
         node = kit.spawn(setup.behavior());
         return this;
@@ -247,7 +247,11 @@ final class NodeFixture implements AutoCloseable {
 
     void receive(long incarnation, PeerMessage message) {
         node.tell(new PeerEnvelope(
-                GROUP, startOf(message.from(), incarnation), "", message, SenderGroupAndVersion.UNAWARE));
+                GROUP,
+                startOf(message.from(), incarnation),
+                "",
+                message,
+                SenderGroupAndVersion.declaring(Optional.empty())));
     }
 
     /** Delivers {@code message} from a node of {@code group}. */

@@ -27,7 +27,8 @@ class PeerIncarnationsTest {
             () -> 7,
             new ForeignGroupFilter(),
             SILENCE,
-            () -> 1);
+            () -> 8,
+            8);
 
     private SenderIncarnation classify(NodeIncarnation start, long atNanos) {
         return incarnations.classify(

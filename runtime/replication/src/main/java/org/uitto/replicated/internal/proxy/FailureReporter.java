@@ -1,6 +1,7 @@
 package org.uitto.replicated.internal.proxy;
 
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.codec.RejectedCommandLogger;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
@@ -16,6 +17,7 @@ final class FailureReporter {
     private final ProxySetup setup;
     private final ProxyLineageSelector history;
     private final RejectedCommandLogger rejections;
+    private boolean isGroupOld;
 
     FailureReporter(ActorContext<?> context, ProxySetup setup, ProxyLineageSelector history) {
         this.context = context;
@@ -100,7 +102,16 @@ final class FailureReporter {
                         + setup.locator().contacts() + " (uitto.proxy.give-up-after)" + diagnosis()));
     }
 
+    /** Records whether the last report of a leader had a protocol version that this proxy does not support. */
+    void setGroupOld(boolean isOld) {
+        isGroupOld = isOld;
+    }
+
     private String diagnosis() {
+        if (isGroupOld) {
+            return ". The group is below protocol version " + ProtocolVersion.OLDEST
+                    + ". Run \"upgrade\" with Uitto 0.8, or update all its nodes; see docs/operate/upgrade.md";
+        }
         return history.refusal().isEmpty() ? setup.locator().diagnosis() : ". " + history.refusal();
     }
 }

@@ -405,6 +405,14 @@ public final class Proxy extends AbstractBehavior<Object> {
     }
 
     private Behavior<Object> onLeaderInfo(LeaderInfo info) {
+        if (info.contact().isPresent()) {
+            boolean isOld = info.keyVersion() < ProtocolVersion.OLDEST;
+            failures.setGroupOld(isOld);
+            if (isOld) { // Its nodes may not read what this proxy sends.
+                setup.locator().learn(info.members());
+                return this;
+            }
+        }
         switch (history.judge(info, setup.locator().localHistory())) {
             case ACCEPT -> follow(info);
             case IGNORE -> setup.locator().learn(List.of()); // Records that a replica has replied.

@@ -25,17 +25,21 @@ final class CompatibilityCheck {
         this.checks = checks;
     }
 
-    /** Selects the rules for removed fields by the group's protocol version. Must precede the reading of its data. */
+    /** Selects the rules for removed fields by the protocol version that the data had before any raise. Must precede its reading. */
     void beforeNotice() {
         if (!knowsProtocolVersion) {
-            FieldRemovals removals =
-                    KryoCodec.get(checks.setup.actor().getSystem()).versions().removals();
-            knowsProtocolVersion = checks.setup.version().isKnown();
-            if (checks.setup.version().isAtLeast(ProtocolVersion.SIXTH)) {
-                removals.onUpgradedGroup();
-            } else if (knowsProtocolVersion) {
-                removals.onOlderGroup();
-            }
+            checks.setup.version().oldData().dataVersion().ifPresent(this::selectRemovalRules);
+        }
+    }
+
+    private void selectRemovalRules(int version) {
+        knowsProtocolVersion = true;
+        FieldRemovals removals =
+                KryoCodec.get(checks.setup.actor().getSystem()).versions().removals();
+        if (version >= ProtocolVersion.SIXTH) {
+            removals.onUpgradedGroup();
+        } else {
+            removals.onOlderGroup();
         }
     }
 

@@ -61,6 +61,7 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
         }
         onApplied(last);
         replica.snapshots.applied(EntryBatch.lengthBytesOf(committed.batches()));
+        replica.snapshotIfRaised();
         replica.comparison.applied();
         replica.memory.onDataChanged();
         return afterCommit();

@@ -17,7 +17,7 @@ import org.uitto.role.internal.StateMachineNotification.StateReplaced;
 
 /**
  * Holds Raft's notices, in order, while a {@link StateStore} opens the snapshot or loads the entities that the first of
- * them needs. To the replica this looks like a late delivery. Not thread-safe.
+ * them needs, and until an old group is raised. To the replica this looks like a late delivery. Not thread-safe.
  */
 final class NoticeQueue<State> {
     /** Committed entries are loaded in portions of about this size. */
@@ -62,6 +62,13 @@ final class NoticeQueue<State> {
     /** Removes and returns the next notice; null if there is none, or if it must wait. */
     @Nullable
     StateMachineNotification poll(Replica<?, ?, ?> phase) {
+        if (replica.setup.version().oldData().awaitsRaise()) {
+            if (!(notices.peekLast() instanceof StateMachineNotification.ParticipationEnded)) {
+                return null;
+            }
+            notices.removeIf(notice -> !(notice instanceof StateMachineNotification.ParticipationEnded));
+        }
+        replica.release.beforeNotice();
         StateStore<State> store = replica.machine.store();
         if (store != null
                 && !notices.isEmpty()

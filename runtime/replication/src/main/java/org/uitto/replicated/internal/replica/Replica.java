@@ -176,7 +176,6 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
     }
 
     private Behavior<ReplicaInput> onRaft(StateMachineNotification notice) {
-        replica.release.beforeNotice();
         replica.notices.add(notice);
         return handleNotices(this);
     }

@@ -93,6 +93,7 @@ final class ReplicaContext<Command, Event, State> {
     long highestIndex;
 
     private final ActorRef<GroupStatus> raftStatus;
+    private boolean isRaiseSnapshotRequested;
 
     ReplicaContext(
             ActorContext<ReplicaInput> actor,
@@ -148,6 +149,7 @@ final class ReplicaContext<Command, Event, State> {
         this.signals = new SignalDispatcher<>(machine, timers, applied, actor.getLog());
         this.lineage = new LogLineageTracker(applied, setup.version(), this::passLineageToBehavior);
 
+        setup.version().oldData().onRaised(() -> execute(() -> {})); // Any task resumes the notices.
         ActorRef<StateMachineNotification> fromRaft =
                 actor.messageAdapter(StateMachineNotification.class, FromRaft::new);
         this.raftStatus = actor.messageAdapter(GroupStatus.class, FromRaftStatus::new);
@@ -241,7 +243,20 @@ final class ReplicaContext<Command, Event, State> {
 
     /** Returns whether reads wait for a verdict, or for a state that is being restored. */
     boolean holdsReads() {
-        return repair.holdsRequests() || notices.isOpening() || notices.awaitsParts() || applied.index() < highestIndex;
+        return setup.version().oldData().awaitsRaise()
+                || repair.holdsRequests()
+                || notices.isOpening()
+                || notices.awaitsParts()
+                || applied.index() < highestIndex;
+    }
+
+    /** Takes one snapshot after an old group is raised, so that the next start finds no old version. */
+    void snapshotIfRaised() {
+        long raisedIndex = setup.version().oldData().raisedIndex();
+        if (raisedIndex > snapshots.latestIndex() && applied.index() >= raisedIndex && !isRaiseSnapshotRequested) {
+            isRaiseSnapshotRequested = true;
+            snapshots.takeSoon();
+        }
     }
 
     /** Requests Raft's status, which arrives at {@link Replica#onRaftStatus}. */

@@ -33,6 +33,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.util.ByteString;
 import org.uitto.ManualScheduler;
 import org.uitto.log.Lineage;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.codec.ValueCodec;
@@ -290,7 +291,8 @@ final class ProxyHarness implements AutoCloseable {
     }
 
     void announceLeader(long term, String contact) {
-        inbox.tell(new LeaderInfo(term, Optional.of(contact), List.of()));
+        inbox.tell(
+                new LeaderInfo(term, Optional.of(contact), List.of(), false, Optional.empty(), ProtocolVersion.OLDEST));
     }
 
     /** Asserts that the replica at {@code contact} received a leader query. */

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.Lineage;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReadToken;
 import org.uitto.replicated.ReplicationException.NotLeader;
@@ -40,7 +41,8 @@ class ProxyHistoryTest {
     }
 
     private void leads(long term, String contact, Lineage lineage) {
-        harness.inbox.tell(new LeaderInfo(term, Optional.of(contact), List.of(), false, Optional.of(lineage)));
+        harness.inbox.tell(new LeaderInfo(
+                term, Optional.of(contact), List.of(), false, Optional.of(lineage), ProtocolVersion.OLDEST));
     }
 
     private void answer(ReadBatch reads, String value, long index, Lineage lineage) {

@@ -408,6 +408,17 @@ class ProxyTest {
     }
 
     @Test
+    void sendsNothingToAGroupOnAnOldProtocolVersionAndReportsThat() {
+        CompletableFuture<String> reply = harness.say("one");
+        harness.assertAsked("x");
+
+        harness.inbox.tell(new LeaderInfo(1, Optional.of("x"), List.of(), true, Optional.empty(), 7));
+        harness.advance(Duration.ofSeconds(21));
+
+        assertTrue(failure(NotLeader.class, reply).toString().contains("The group is below protocol version 8"));
+    }
+
+    @Test
     void anAskThatASplitHasRefusedTimesOutWhileItWaitsForTheRouter() {
         harness.proxy.tell(new MovedCommands.Subscribe(_ -> true, () -> {}));
         harness.announceLeader(1, "x");

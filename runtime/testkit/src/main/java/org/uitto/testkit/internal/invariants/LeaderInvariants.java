@@ -8,6 +8,7 @@ import org.uitto.core.RoleState;
 import org.uitto.core.RoleState.Leader;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.log.internal.LogView;
 import org.uitto.testkit.internal.invariants.ReconfigurationInvariants.InvariantSink;
 
@@ -115,7 +116,7 @@ final class LeaderInvariants {
                     ? 1
                     : 0;
         }
-        boolean ofThisTerm = now.configurationIndex() >= leader.noOpIndex();
+        boolean ofThisTerm = now.configurationIndex() >= leader.noOpIndex() && !endsWithRaise(now);
         sink.require(
                 uncommitted <= 1 || !ofThisTerm,
                 "A leader has more than one uncommitted configuration",
@@ -125,6 +126,14 @@ final class LeaderInvariants {
                 now.configurationIndex());
     }
 
+    /** Returns whether the newest configuration changes nothing but an old protocol version. */
+    private static boolean endsWithRaise(LogView log) {
+        return log.configurationAt(log.configurationIndex() - 1)
+                .filter(before -> before.version() < ProtocolVersion.OLDEST)
+                .map(before -> before.speaking(ProtocolVersion.OLDEST))
+                .equals(log.configurationAt(Long.MAX_VALUE));
+    }
+
     /**
      * Returns whether the node is a voter in the newest configuration, is about to become one, or is a voter in the
      * previous configuration while the newest is not known to be committed.
@@ -132,6 +141,9 @@ final class LeaderInvariants {
     private boolean mayBeElected(NodeInvariants node, LogView now, long commitIndex) {
         long newest = now.configurationIndex();
         return isVoter(node.node(), now, newest)
+                || (newest > commitIndex
+                        && endsWithRaise(now)
+                        && now.configurations().anyMatch(each -> each.isVoter(node.node())))
                 || node.configuration().target().contains(node.node())
                 || (newest > commitIndex && isVoter(node.node(), now, newest - 1));
     }

@@ -18,9 +18,6 @@ import org.uitto.kryo.internal.schema.RegistrationTable;
  * accepted.
  */
 final class RegistrationHints {
-    /** Classes of Uitto that a procedure is likely to return. */
-    private static final Set<String> ROW_TYPES = Set.of("org.uitto.entity.ViewRow", "org.uitto.entity.Key");
-
     private final RegistrationTable table;
     private final NamedClasses names;
     private final Predicate<Class<?>> isSerializable;
@@ -45,8 +42,6 @@ final class RegistrationHints {
                     + " as with toVector or Map.empty ++ map.";
         } else if (ScalaClasses.isOfLibrary(type) && Comparator.class.isAssignableFrom(type)) {
             return "This ordering is made from functions: declare an object that extends Ordering with KryoSerializable instead.";
-        } else if (ROW_TYPES.contains(type.getName())) {
-            return "A row of a view, or its key, cannot be serialized: put its id, its value or the parts of its key in a record of your own.";
         } else if (!hasStableName(type)) {
             return "An anonymous, local or lambda class cannot be registered, because other nodes could not read back its"
                     + " values: use a named class, preferably a Java record.";

@@ -102,6 +102,9 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(RebuildCommand.Reply.class, 555);
         registrations.register(RebuildCommand.Status.class, 556);
         registrations.register(HistoryPosition.class, 557);
+        registrations.register(ViewPage.class, 350);
+        registrations.register(ViewRow.class, 351);
+        registrations.register(Key.class, 352);
         registrations.register(ViewRequest.class, 900);
         registrations.register(ViewReply.class, 901, new ViewReply.Serializer(registrations.limits()));
         registrations.register(ExtendedViewRequest.class, 902);

@@ -7,6 +7,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.internal.view.KeyCodec;
 import org.uitto.entity.internal.view.ViewLimitException;
+import org.uitto.kryo.KryoSerializable;
 
 /**
  * The key of a row in a {@link View}: a tuple that sorts by its first part, then by its second, and so on. Immutable. A part is one of:
@@ -26,7 +27,7 @@ import org.uitto.entity.internal.view.ViewLimitException;
  * <p>Parts of different kinds are never equal, and sort in the order of this list. An {@code Optional} or a Scala {@code Option} counts as its
  * content, or as null. Scala's numbers and {@code FiniteDuration} count as Java's, and its case objects and enum values as their names.
  */
-public final class Key implements Comparable<Key> {
+public final class Key implements Comparable<Key>, KryoSerializable {
     /** The maximum size of a key. A string takes its length in UTF-8 plus 2 bytes, and a {@code long} or a time at most 14. */
     public static final int MAX_BYTES = 1_024;
 

@@ -2,6 +2,7 @@ package org.uitto.entity;
 
 import java.util.List;
 import java.util.Optional;
+import org.uitto.kryo.KryoSerializable;
 
 /**
  * A page of a {@link ViewQuery}.
@@ -11,7 +12,7 @@ import java.util.Optional;
  *     splits. It is not encrypted, and contains the entity id and the key of the last row
  * @param <Value> the type of the rows' values
  */
-public record ViewPage<Value>(List<ViewRow<Value>> rows, Optional<String> next) {
+public record ViewPage<Value>(List<ViewRow<Value>> rows, Optional<String> next) implements KryoSerializable {
     /** Copies the list. */
     public ViewPage {
         rows = List.copyOf(rows);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Assertions.{assertEquals, assertThrows}
 import org.junit.jupiter.api.Test
 import org.junit.jupiter.api.io.TempDir
 import org.uitto.entity.records.{RecordBehavior, RecordCommand}
-import org.uitto.entity.scaladsl.{ClusterSharding, Entity, EntityContext, EntityTypeKey, Key, Procedure, Transaction, Transactions, View}
+import org.uitto.entity.scaladsl.{ClusterSharding, Entity, EntityContext, EntityTypeKey, Key, Procedure, Transaction, Transactions, View, ViewPage}
 import org.uitto.internal.testing.OneNode
 import org.uitto.kryo.KryoSerializable
 import org.uitto.reach.internal.PortAllocator
@@ -56,6 +56,10 @@ object Barn {
     def run(tx: Transaction): List[Note] = tx.list[Note](tx.query(NotesByBarn).prefix(barn)).values.toList
   }
 
+  final case class FirstNote() extends Procedure[(Long, ViewPage[Note])] {
+    def run(tx: Transaction): (Long, ViewPage[Note]) = (tx.count(tx.query(NotesByBarn)), tx.page(NoteKey, tx.query(NotesByBarn), 1, None))
+  }
+
   final case class SumSacks(barn: String) extends Procedure[List[Int]] {
     def run(tx: Transaction): List[Int] = {
       val query = tx.query(NotesByBarn).prefix(barn)
@@ -96,6 +100,9 @@ class ScalaTransactionsTest {
       assertEquals(2, await(transactions.call(Barn.TakeStock("2", "north"))))
       assertEquals(List(Barn.Note("north", 2)), await(transactions.read(Barn.NotesOf("north"))))
       assertEquals(List(5, 2, 1), await(transactions.read(Barn.SumSacks("north"))))
+      val (count, page) = await(transactions.read(Barn.FirstNote()))
+      assertEquals((2L, Seq("2" -> Barn.Note("north", 2))), (count, page.rows.map(row => row.entityId -> row.value)))
+      assertEquals(Seq("1"), transactions.run(tx => tx.page(tx.query(Barn.NotesByBarn), 5, page.next)).rows.map(_.entityId))
     } finally {
       system.terminate()
       await(system.whenTerminated)

@@ -77,6 +77,11 @@ public final class BlockingRecords<T> {
         return call(false, own -> own.find(unique, key));
     }
 
+    /** Like {@link #find}, but returns the record with its id. */
+    public Optional<Map.Entry<String, T>> findEntry(Unique<T> unique, Key key) {
+        return call(false, own -> own.findEntry(unique, key));
+    }
+
     /** Replaces a record atomically; see {@link Records#update}. The function runs on the calling thread. */
     public Optional<T> update(String id, UnaryOperator<T> change) {
         return call(true, own -> own.update(id, change));

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -130,15 +131,15 @@ final class RecordCall<T, Result> {
     }
 
     /** Starts again if the owner has given up the key between the two reads. */
-    CompletionStage<Optional<T>> find(Unique<T> unique, Key key) {
+    CompletionStage<Optional<Map.Entry<String, T>>> find(Unique<T> unique, Key key) {
         requirePending();
         return onExecutor(ClusterSharding.get(system).lookup(unique, key, options.timeout()))
                 .thenCompose(owner -> owner.isEmpty()
                         ? completedFuture(Optional.empty())
                         : get(owner.get())
-                                .thenCompose(
-                                        value -> value.flatMap(unique::keyOf).equals(Optional.of(key))
-                                                ? completedFuture(value)
+                                .thenCompose(value ->
+                                        value.flatMap(unique::keyOf).equals(Optional.of(key))
+                                                ? completedFuture(value.map(found -> Map.entry(owner.get(), found)))
                                                 : find(unique, key)));
     }
 

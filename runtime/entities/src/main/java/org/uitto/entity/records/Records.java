@@ -154,11 +154,21 @@ public final class Records<T> {
 
     /** Reads the record that has a unique key. */
     public CompletionStage<Optional<T>> find(Unique<T> unique, Key key) {
+        requireOwn(unique);
+        return read(call -> call.find(unique, key).thenApply(found -> found.map(Map.Entry::getValue)));
+    }
+
+    /** Like {@link #find}, but returns the record with its id. */
+    public CompletionStage<Optional<Map.Entry<String, T>>> findEntry(Unique<T> unique, Key key) {
+        requireOwn(unique);
+        return read(call -> call.find(unique, key));
+    }
+
+    private void requireOwn(Unique<T> unique) {
         if (!unique.typeKey().equals(typeKey)) {
             throw new IllegalArgumentException("The unique key " + unique.name() + " belongs to "
                     + unique.typeKey().name() + ", not to " + typeKey.name());
         }
-        return read(call -> call.find(unique, key));
     }
 
     /**

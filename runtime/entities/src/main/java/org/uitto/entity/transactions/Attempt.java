@@ -22,6 +22,7 @@ import org.uitto.entity.Key;
 import org.uitto.entity.ShardingEnvelope;
 import org.uitto.entity.Unique;
 import org.uitto.entity.View;
+import org.uitto.entity.ViewPage;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.ViewRow;
 import org.uitto.entity.records.RecordCommand;
@@ -168,11 +169,58 @@ final class Attempt implements Transaction {
 
     @Override
     public <T> Optional<T> find(Unique<T> unique, Key key) {
+        return findEntry(unique, key).map(Map.Entry::getValue);
+    }
+
+    @Override
+    public <T> Optional<Map.Entry<String, T>> findEntry(Unique<T> unique, Key key) {
         Predicate<T> hasKey = value -> unique.keyOf(value).equals(Optional.of(key));
         requireUnaffected("find", unique.typeKey(), written -> written.findOwner(unique, key));
         return reads.lookup(unique, key)
-                .<T>flatMap(id -> copyOf(load(unique.typeKey(), id)))
-                .filter(hasKey);
+                .flatMap(id -> this.<T>copyOf(load(unique.typeKey(), id))
+                        .filter(hasKey)
+                        .map(value -> Map.entry(id, value)));
+    }
+
+    @Override
+    public long count(ViewQuery<?> query) {
+        EntityTypeKey<?> type = query.view().typeKey();
+        requireProtectable(query);
+        requireUnaffected("count", type, _ -> Optional.empty());
+        WrittenRecords written = writtenByType.get(type.name());
+        return reads.count(query) + (written == null ? 0 : written.addedRowCount(query));
+    }
+
+    @Override
+    public <Value> ViewPage<Value> page(ViewQuery<Value> query, int limit, Optional<String> cursor) {
+        View<?, ?> view = query.view();
+        requireProtectable(query);
+        PageRequest<Value> request = new PageRequest<>(query, limit, cursor);
+        requireUnaffected("read a page", view.typeKey(), written -> written.findSelected(view, request.rest()));
+        ViewPage<Value> page = reads.page(request);
+        page.rows().forEach(row -> writes.used.add(view.typeKey(), row.entityId()));
+        return page;
+    }
+
+    @Override
+    public <T> ViewPage<T> page(
+            EntityTypeKey<RecordCommand<T>> type, ViewQuery<?> query, int limit, Optional<String> cursor) {
+        requireViewOf(type, query);
+        ViewPage<?> page = page(query, limit, cursor);
+        Map<String, T> found = recordsOf(query, page.rows());
+        return new ViewPage<>(
+                page.rows().stream()
+                        .filter(row -> found.containsKey(row.entityId()))
+                        .map(row -> new ViewRow<>(
+                                row.entityId(), row.key(), Objects.requireNonNull(found.get(row.entityId()))))
+                        .toList(),
+                page.next());
+    }
+
+    private static void requireViewOf(EntityTypeKey<?> type, ViewQuery<?> query) {
+        if (!query.view().typeKey().equals(type)) {
+            throw new IllegalArgumentException("The records of " + type.name() + " cannot list the " + query.view());
+        }
     }
 
     @Override
@@ -207,7 +255,7 @@ final class Attempt implements Transaction {
 
     private <Value> List<ViewRow<Value>> rows(ViewQuery<Value> query, OptionalInt limit) {
         requireProtectable(query);
-        requireUnaffected("list", query.view().typeKey(), written -> written.findSelected(query));
+        requireUnaffected("list", query.view().typeKey(), written -> written.findSelected(query.view(), query.range()));
         List<ViewRow<Value>> rows = reads.rows(query, limit);
         rows.forEach(row -> writes.used.add(query.view().typeKey(), row.entityId()));
         return rows;
@@ -242,9 +290,7 @@ final class Attempt implements Transaction {
     @Override
     public <T> Stream<Map.Entry<String, T>> stream(EntityTypeKey<RecordCommand<T>> type, ViewQuery<?> query) {
         writes.requireOpen();
-        if (!query.view().typeKey().equals(type)) {
-            throw new IllegalArgumentException("The records of " + type.name() + " cannot list the " + query.view());
-        }
+        requireViewOf(type, query);
         requireProtectable(query);
         return reads.held(type, writes).stream(query);
     }
@@ -294,11 +340,7 @@ final class Attempt implements Transaction {
                 new Id(type, entityId),
                 new Known(Optional.empty(), "", value, true),
                 (earlier, _) -> new Known(earlier.before, earlier.version, value, true));
-        writtenByType
-                .computeIfAbsent(type.name(), _ -> new WrittenRecords())
-                .add(
-                        entityId,
-                        Stream.concat(known.before.stream(), value.stream()).toList());
+        writtenByType.computeIfAbsent(type.name(), _ -> new WrittenRecords()).add(entityId, known.before, value);
     }
 
     @Override

@@ -9,6 +9,7 @@ import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Key;
 import org.uitto.entity.Unique;
+import org.uitto.entity.ViewPage;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.ViewRow;
 import org.uitto.entity.records.RecordCommand;
@@ -69,6 +70,16 @@ final class FirstTypeSearch implements Reads {
 
     @Override
     public <Value> List<ViewRow<Value>> rows(ViewQuery<Value> query, OptionalInt limit) {
+        throw end(query.view().typeKey());
+    }
+
+    @Override
+    public <Value> ViewPage<Value> page(PageRequest<Value> request) {
+        throw end(request.query.view().typeKey());
+    }
+
+    @Override
+    public long count(ViewQuery<?> query) {
         throw end(query.view().typeKey());
     }
 

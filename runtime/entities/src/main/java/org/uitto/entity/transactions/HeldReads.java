@@ -16,6 +16,7 @@ import org.uitto.entity.Key;
 import org.uitto.entity.ShardingEnvelope;
 import org.uitto.entity.Unique;
 import org.uitto.entity.View;
+import org.uitto.entity.ViewPage;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.ViewRow;
 import org.uitto.entity.internal.scan.HeldEntities;
@@ -165,6 +166,21 @@ final class HeldReads implements Reads {
     public <Value> List<ViewRow<Value>> rows(ViewQuery<Value> query, OptionalInt limit) {
         return StateReads.page(
                 query, limit, writes, count -> streamRows(query).limit(count).toList());
+    }
+
+    @Override
+    public <Value> ViewPage<Value> page(PageRequest<Value> request) {
+        View<?, ?> view = request.query.view();
+        HeldEntities held = stateOf(view.typeKey());
+        var rest = new HeldViews.Query(view.name(), view.version(), request.rest(), null);
+        return guarded(
+                () -> request.pageOf(held.rows(rest).iterator(), row -> decode(view, request.query.range(), row)));
+    }
+
+    @Override
+    public long count(ViewQuery<?> query) {
+        HeldEntities held = stateOf(query.view().typeKey());
+        return guarded(() -> held.countRows(heldQuery(query)));
     }
 
     @Override

@@ -8,6 +8,7 @@ import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Key;
 import org.uitto.entity.Unique;
+import org.uitto.entity.ViewPage;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.ViewRow;
 import org.uitto.entity.records.RecordCommand;
@@ -40,7 +41,7 @@ final class ProcedureReads implements Reads {
         }
     }
 
-    private void count(int values) {
+    private void onValues(int values) {
         valueCount += values;
         if (valueCount > Procedure.MAX_READS) {
             throw writes.abort(
@@ -57,7 +58,7 @@ final class ProcedureReads implements Reads {
 
     @Override
     public RecordCommand.Current<?> get(EntityTypeKey<?> type, String id) {
-        count(1);
+        onValues(1);
         return step(() -> source.get(type, id));
     }
 
@@ -70,14 +71,26 @@ final class ProcedureReads implements Reads {
     @Override
     public <Value> List<ViewRow<Value>> rows(ViewQuery<Value> query, OptionalInt limit) {
         List<ViewRow<Value>> rows = step(() -> source.rows(query, limit));
-        count(rows.size());
+        onValues(rows.size());
         return rows;
+    }
+
+    @Override
+    public <Value> ViewPage<Value> page(PageRequest<Value> request) {
+        ViewPage<Value> page = step(() -> source.page(request));
+        onValues(page.rows().size());
+        return page;
+    }
+
+    @Override
+    public long count(ViewQuery<?> query) {
+        return step(() -> source.count(query));
     }
 
     @Override
     public List<String> entityIds(EntityTypeKey<?> type) {
         List<String> ids = step(() -> source.entityIds(type));
-        count(ids.size());
+        onValues(ids.size());
         return ids;
     }
 

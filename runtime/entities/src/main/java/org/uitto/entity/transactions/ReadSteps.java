@@ -23,7 +23,7 @@ import org.uitto.entity.ViewQuery;
 import org.uitto.entity.ViewRow;
 import org.uitto.entity.internal.transaction.RangeCommand;
 import org.uitto.entity.internal.unique.UniqueCommand;
-import org.uitto.entity.internal.view.ViewRange;
+import org.uitto.entity.internal.view.ViewKeys;
 import org.uitto.entity.records.RecordCommand;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicationException;
@@ -201,7 +201,6 @@ final class ReadSteps implements Reads {
     /** Runs a query and protects its range. Without a limit, it must have at most one page. */
     @Override
     public <Value> List<ViewRow<Value>> rows(ViewQuery<Value> given, OptionalInt limit) {
-        ViewRange range = given.rangeInTransaction();
         ViewQuery<Value> query = given.withConsistency(Consistency.linearizable());
         View<?, ?> view = query.view();
         RangeCommand.Mark mark = watch(view.typeKey());
@@ -213,13 +212,39 @@ final class ReadSteps implements Reads {
         if (hasMore && limit.isEmpty()) {
             throw writes.tooMany("rows of the " + view);
         }
+        protectRows(query, mark, rows, hasMore);
+        return rows;
+    }
+
+    /** Protects the range from its start, and to its end unless it {@code hasMore} rows. */
+    private void protectRows(
+            ViewQuery<?> query, RangeCommand.Mark mark, List<? extends ViewRow<?>> rows, boolean hasMore) {
         byte[] lastKey = hasMore ? rows.getLast().key().toBytes() : NOT_COMPARED;
         protect(
-                view.typeKey(),
+                query.view().typeKey(),
                 mark,
-                Optional.of(RangeCommand.Selection.of(view, range, lastKey)),
+                Optional.of(RangeCommand.Selection.of(ViewKeys.of(query.view()), query.rangeInTransaction(), lastKey)),
                 rows.stream().map(ViewRow::entityId).distinct().toList());
-        return rows;
+    }
+
+    @Override
+    public <Value> ViewPage<Value> page(PageRequest<Value> request) {
+        ViewQuery<Value> query = request.query.withConsistency(Consistency.linearizable());
+        RangeCommand.Mark mark = watch(query.view().typeKey());
+        ViewPage<Value> page = await(query.page(request.limit, request.cursor, timeout));
+        protectRows(query, mark, page.rows(), page.next().isPresent());
+        return page;
+    }
+
+    @Override
+    public long count(ViewQuery<?> query) {
+        View<?, ?> view = query.view();
+        RangeCommand.Mark mark = watch(view.typeKey());
+        long count = await(query.withConsistency(Consistency.linearizable()).count(timeout));
+        var selection = RangeCommand.Selection.of(
+                RangeCommand.movesOf(ViewKeys.of(view)), query.rangeInTransaction(), NOT_COMPARED);
+        protect(view.typeKey(), mark, Optional.of(selection), List.of());
+        return count;
     }
 
     /** Lists all entities of a type, and protects the whole type. */

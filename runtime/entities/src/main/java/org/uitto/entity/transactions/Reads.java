@@ -7,6 +7,7 @@ import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Key;
 import org.uitto.entity.Unique;
+import org.uitto.entity.ViewPage;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.ViewRow;
 import org.uitto.entity.records.RecordCommand;
@@ -23,6 +24,11 @@ interface Reads {
 
     /** Runs a query. Without a limit, it must have at most one page. */
     <Value> List<ViewRow<Value>> rows(ViewQuery<Value> query, OptionalInt limit);
+
+    <Value> ViewPage<Value> page(PageRequest<Value> request);
+
+    /** Counts the rows of a query, as they are before the attempt's writes. */
+    long count(ViewQuery<?> query);
 
     /** Lists all entities of a type, in the order of their ids. They must fit into one page. */
     List<String> entityIds(EntityTypeKey<?> type);

@@ -17,6 +17,7 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Key;
 import org.uitto.entity.ShardingEnvelope;
 import org.uitto.entity.Unique;
+import org.uitto.entity.ViewPage;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.ViewRow;
 import org.uitto.entity.internal.host.PlainRecords;
@@ -30,7 +31,6 @@ import org.uitto.entity.internal.view.index.ProcedureQuery;
 import org.uitto.entity.records.RecordBehavior;
 import org.uitto.entity.records.RecordCommand;
 import org.uitto.kryo.KryoSerializationException;
-import org.uitto.replicated.InvalidArgumentException;
 import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.part.ProcedureCall;
@@ -146,26 +146,33 @@ final class StateReads implements Reads {
 
     @Override
     public <Value> List<ViewRow<Value>> rows(ViewQuery<Value> query, OptionalInt limit) {
-        return page(
-                query,
-                limit,
-                writes,
-                count -> ProcedureQuery.run(
-                        source, open(query.view().typeKey()).table, query.view(), query.rangeInTransaction(), count));
+        return page(query, limit, writes, count -> this.<Value>prepare(query).firstRows(count));
+    }
+
+    private <Value> ProcedureQuery<Value> prepare(ViewQuery<?> query) {
+        return ProcedureQuery.of(source, open(query.view().typeKey()).table, query.view(), query.rangeInTransaction());
     }
 
     /** Applies the limits of a page to {@code firstRows}, which returns up to a number of rows. */
     static <Value> List<ViewRow<Value>> page(
             ViewQuery<Value> query, OptionalInt limit, WriteSteps writes, IntFunction<List<ViewRow<Value>>> firstRows) {
-        if (limit.orElse(1) < 1 || limit.orElse(1) > ViewQuery.MAX_PAGE_ROWS) {
-            throw new InvalidArgumentException(
-                    "The page size must be from 1 to " + ViewQuery.MAX_PAGE_ROWS + ", but is " + limit.getAsInt());
-        }
+        limit.ifPresent(PageRequest::requireValidSize);
         List<ViewRow<Value>> rows = firstRows.apply(limit.orElse(ViewQuery.MAX_PAGE_ROWS + 1));
         if (rows.size() > ViewQuery.MAX_PAGE_ROWS) {
             throw writes.tooMany("rows of the " + query.view());
         }
         return rows;
+    }
+
+    @Override
+    public <Value> ViewPage<Value> page(PageRequest<Value> request) {
+        ProcedureQuery<Value> query = prepare(request.query);
+        return request.pageOf(query.rows(request.rest(), request.limit + 1), query::decode);
+    }
+
+    @Override
+    public long count(ViewQuery<?> query) {
+        return prepare(query).count();
     }
 
     @Override

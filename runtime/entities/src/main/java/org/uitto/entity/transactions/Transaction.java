@@ -13,6 +13,7 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Key;
 import org.uitto.entity.Unique;
 import org.uitto.entity.View;
+import org.uitto.entity.ViewPage;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.ViewRow;
 import org.uitto.entity.records.RecordCommand;
@@ -21,7 +22,7 @@ import org.uitto.entity.records.RecordCommand;
  * The reads and writes of a {@link Procedure}, or of one attempt of {@link Transactions#run}. In the latter, each read
  * waits for the leader, and is checked again at the commit. Valid only inside the function; not thread-safe.
  *
- * <p>{@link #get} sees the attempt's own writes to records. Any other read throws an {@link IllegalStateException} after a write that could change its result.
+ * <p>{@link #get} and {@link #count} see the attempt's own writes to records. Any other read throws an {@link IllegalStateException} after a write that could change its result.
  *
  * <p>Mutable records are copied in both directions. A write stores the value at its call, and a change of a record that
  * was read has no effect until it is written.
@@ -46,6 +47,39 @@ public interface Transaction extends Writes {
 
     /** Reads the record that has a unique key. An empty result is protected too. */
     <T> Optional<T> find(Unique<T> unique, Key key);
+
+    /** Like {@link #find}, but returns the record with its id. */
+    default <T> Optional<Map.Entry<String, T>> findEntry(Unique<T> unique, Key key) {
+        throw new UnsupportedOperationException("findEntry");
+    }
+
+    /**
+     * Counts the rows that a query selects, without reading them. It includes the effect of the attempt's own writes to
+     * records. No row may enter or leave the range before the commit.
+     *
+     * @throws IllegalStateException if the query has {@code skip} or {@code skipFailed}
+     */
+    default long count(ViewQuery<?> query) {
+        throw new UnsupportedOperationException("count");
+    }
+
+    /**
+     * Reads a page of rows, like {@link ViewQuery#page(int, Optional, java.time.Duration)}, whose cursors it shares. A
+     * procedure may return the page.
+     *
+     * @param limit the maximum number of rows, from 1 to {@value ViewQuery#MAX_PAGE_ROWS}
+     * @param cursor the {@link ViewPage#next} of the previous page; empty for the first
+     * @throws IllegalArgumentException if the limit or the cursor is invalid
+     */
+    default <Value> ViewPage<Value> page(ViewQuery<Value> query, int limit, Optional<String> cursor) {
+        throw new UnsupportedOperationException("page");
+    }
+
+    /** Like {@link #page(ViewQuery, int, Optional)}, but the value of each row is its record. */
+    default <T> ViewPage<T> page(
+            EntityTypeKey<RecordCommand<T>> type, ViewQuery<?> query, int limit, Optional<String> cursor) {
+        throw new UnsupportedOperationException("page");
+    }
 
     /**
      * Reads the records of the rows that a query selects, by id and in its order. No row may enter or leave its range before the commit.

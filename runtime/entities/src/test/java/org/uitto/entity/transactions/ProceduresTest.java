@@ -41,7 +41,6 @@ import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Key;
 import org.uitto.entity.View;
-import org.uitto.entity.ViewRow;
 import org.uitto.entity.records.RecordBehavior;
 import org.uitto.entity.records.Records;
 import org.uitto.entity.records.Sequence;
@@ -345,7 +344,6 @@ public class ProceduresTest {
     @Test
     void refusesAResultThatCannotBeSent() {
         assertRefused("uitto.pieces.max-bytes", failureAfterWrite(_ -> new byte[9 << 20]));
-        assertRefused("in a record of your own", failureAfterWrite(_ -> List.of(new ViewRow<>("id", Key.of(1), ""))));
     }
 
     record Report(Collection<Pet> pets, Map.Entry<String, List<Pet>> first, LongSummaryStatistics lengths)

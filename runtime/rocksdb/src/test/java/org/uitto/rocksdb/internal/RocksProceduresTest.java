@@ -69,6 +69,27 @@ class RocksProceduresTest {
         }
     }
 
+    /** Deletes the second link of a chain, and counts that chain, two chains and all. */
+    record CutAndCount(String chain) implements Procedure<List<Long>> {
+        @Override
+        public List<Long> run(Transaction tx) {
+            var all = tx.query(Link.BY_CHAIN);
+            Optional<String> next =
+                    tx.page(all.prefix(chain), 1, Optional.empty()).next();
+            tx.delete(
+                    Link.KEY,
+                    tx.page(Link.KEY, all.prefix(chain), 1, next)
+                            .rows()
+                            .getFirst()
+                            .value()
+                            .name());
+            return List.of(
+                    tx.count(all.prefix(chain)),
+                    tx.count(all.prefixes(List.of(Key.of("a"), Key.of("c")))),
+                    tx.count(all));
+        }
+    }
+
     record CreateAtRandom() implements Procedure<Integer> {
         @Override
         public Integer run(Transaction tx) {
@@ -123,6 +144,9 @@ class RocksProceduresTest {
             assertTrue(RUN_COUNT.get() < 20, RUN_COUNT + " runs");
             assertEquals(2 * CHAIN_LENGTH, transactions.call(new SumVisits("b")));
             assertEquals(0, blockingReadsOf(Walk.class, cluster) + blockingReadsOf(SumVisits.class, cluster));
+
+            assertEquals(List.of(299L, 599L, 1_199L), transactions.call(new CutAndCount("c")));
+            assertEquals(List.of(298L, 598L, 1_198L), transactions.call(new CutAndCount("c")));
 
             assertEquals(1, transactions.call(new CreateAtRandom()));
             assertEquals(1, transactions.read(new SumVisits("random")));

@@ -77,13 +77,23 @@ final class Transaction private[scaladsl] (val asJava: javadsl.Transaction) exte
 
   def find[T](unique: Unique[T], key: Key): Option[T] = asJava.find(unique, key).toScala
 
+  def findEntry[T](unique: Unique[T], key: Key): Option[(String, T)] = asJava.findEntry(unique, key).toScala.map(entry => entry.getKey -> entry.getValue)
+
+  def count(query: ViewQuery[_]): Long = asJava.count(query.asJava)
+
+  def page[Value](query: ViewQuery[Value], limit: Int, cursor: Option[String]): ViewPage[Value] =
+    ViewQuery.pageOf(asJava.page(query.asJava, limit, cursor.toJava))
+
+  def page[T](typeKey: EntityTypeKey[RecordCommand[T]], query: ViewQuery[_], limit: Int, cursor: Option[String]): ViewPage[T] =
+    ViewQuery.pageOf(asJava.page[T](typeKey, query.asJava, limit, cursor.toJava))
+
   def list[T](query: ViewQuery[_]): SeqMap[String, T] = VectorMap.from(asJava.list[T](query.asJava).asScala)
 
   def list[T](query: ViewQuery[_], limit: Int): SeqMap[String, T] = VectorMap.from(asJava.list[T](query.asJava, limit).asScala)
 
-  def rows[Value](query: ViewQuery[Value]): Seq[ViewRow[Value]] = asJava.rows(query.asJava).asScala.toVector.map(query.rowOf)
+  def rows[Value](query: ViewQuery[Value]): Seq[ViewRow[Value]] = asJava.rows(query.asJava).asScala.toVector.map(ViewQuery.rowOf(_))
 
-  def rows[Value](query: ViewQuery[Value], limit: Int): Seq[ViewRow[Value]] = asJava.rows(query.asJava, limit).asScala.toVector.map(query.rowOf)
+  def rows[Value](query: ViewQuery[Value], limit: Int): Seq[ViewRow[Value]] = asJava.rows(query.asJava, limit).asScala.toVector.map(ViewQuery.rowOf(_))
 
   def all[T](typeKey: EntityTypeKey[RecordCommand[T]]): SeqMap[String, T] = VectorMap.from(asJava.all(typeKey).asScala)
 
@@ -91,7 +101,7 @@ final class Transaction private[scaladsl] (val asJava: javadsl.Transaction) exte
 
   def stream[T](typeKey: EntityTypeKey[RecordCommand[T]], query: ViewQuery[_]): Iterator[(String, T)] = pairsOf(asJava.stream[T](typeKey, query.asJava))
 
-  def streamRows[Value](query: ViewQuery[Value]): Iterator[ViewRow[Value]] = asJava.streamRows(query.asJava).iterator.asScala.map(query.rowOf)
+  def streamRows[Value](query: ViewQuery[Value]): Iterator[ViewRow[Value]] = asJava.streamRows(query.asJava).iterator.asScala.map(ViewQuery.rowOf(_))
 
   private def pairsOf[T](entries: java.util.stream.Stream[java.util.Map.Entry[String, T]]): Iterator[(String, T)] =
     entries.iterator.asScala.map(entry => entry.getKey -> entry.getValue)

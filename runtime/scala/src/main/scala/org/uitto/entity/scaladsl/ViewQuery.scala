@@ -4,6 +4,7 @@ import org.apache.pekko.NotUsed
 import org.apache.pekko.stream.scaladsl.Source
 import org.apache.pekko.util.Timeout
 import org.uitto.{entity => javadsl}
+import org.uitto.kryo.KryoSerializable
 import org.uitto.replicated.Consistency
 import scala.concurrent.{ExecutionContext, Future}
 import scala.jdk.CollectionConverters._
@@ -12,14 +13,14 @@ import scala.jdk.FutureConverters._
 import scala.jdk.OptionConverters._
 
 /** A row that a query has found. */
-final case class ViewRow[+Value](entityId: String, key: Key, value: Value) {
+final case class ViewRow[+Value](entityId: String, key: Key, value: Value) extends KryoSerializable {
 
   /** See [[org.uitto.entity.Key#parts]]. */
   def keyParts: Seq[Any] = key.parts.asScala.toSeq
 }
 
 /** A page of a query. `next` is the cursor of the next page; see [[org.uitto.entity.ViewPage]]. */
-final case class ViewPage[+Value](rows: Seq[ViewRow[Value]], next: Option[String])
+final case class ViewPage[+Value](rows: Seq[ViewRow[Value]], next: Option[String]) extends KryoSerializable
 
 /** A query of a view; [[org.uitto.entity.ViewQuery]] describes each method. Immutable. */
 final class ViewQuery[Value] private[scaladsl] (val asJava: javadsl.ViewQuery[Value]) {
@@ -50,7 +51,7 @@ final class ViewQuery[Value] private[scaladsl] (val asJava: javadsl.ViewQuery[Va
     asJava
       .page(limit, cursor.toJava, timeout.duration.toJava)
       .asScala
-      .map(page => ViewPage(page.rows.asScala.toVector.map(rowOf), page.next.toScala))(ExecutionContext.parasitic)
+      .map(ViewQuery.pageOf(_))(ExecutionContext.parasitic)
 
   def count()(implicit timeout: Timeout): Future[Long] =
     asJava.count(timeout.duration.toJava).asScala.map(_.longValue)(ExecutionContext.parasitic)
@@ -58,7 +59,11 @@ final class ViewQuery[Value] private[scaladsl] (val asJava: javadsl.ViewQuery[Va
   def distinct(limit: Int)(implicit timeout: Timeout): Future[Seq[Any]] =
     asJava.distinct(limit, timeout.duration.toJava).asScala.map[Seq[Any]](_.asScala.toVector)(ExecutionContext.parasitic)
 
-  def source(implicit timeout: Timeout): Source[ViewRow[Value], NotUsed] = asJava.source(timeout.duration.toJava).asScala.map(rowOf)
+  def source(implicit timeout: Timeout): Source[ViewRow[Value], NotUsed] = asJava.source(timeout.duration.toJava).asScala.map(ViewQuery.rowOf(_))
+}
 
-  private[scaladsl] def rowOf(row: javadsl.ViewRow[Value]): ViewRow[Value] = ViewRow(row.entityId, row.key, row.value)
+private[scaladsl] object ViewQuery {
+  def pageOf[Value](page: javadsl.ViewPage[Value]): ViewPage[Value] = ViewPage(page.rows.asScala.toVector.map(rowOf(_)), page.next.toScala)
+
+  def rowOf[Value](row: javadsl.ViewRow[Value]): ViewRow[Value] = ViewRow(row.entityId, row.key, row.value)
 }

@@ -192,6 +192,10 @@ public final class HeldEntities implements AutoCloseable {
         return streamOf(contents().views().rows(query, false, () -> contents().records()));
     }
 
+    public long countRows(HeldViews.Query query) {
+        return read(() -> contents().views().count(query, contents().records()));
+    }
+
     /** Like {@link #rows}, with only the first row of each entity. */
     public Stream<ViewReply.Row> firstRows(HeldViews.Query query) {
         return streamOf(contents().views().rows(query, true, () -> contents().records()));

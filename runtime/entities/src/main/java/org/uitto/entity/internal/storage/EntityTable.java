@@ -139,7 +139,7 @@ public final class EntityTable extends Entities implements StoredValues {
     /** Returns a copy with an entity that this group has never had, and therefore need not load. */
     EntityTable withCopied(int slice, String id, @Nullable EntityRecord record, @Nullable ImportOffset offset) {
         if (isOnDisk()) {
-            return with(disk().with(slice, id, null, new StoredEntity(record, offset, 0)), changeOf(id, record));
+            return with(disk().with(slice, id, null, new StoredEntity(record, offset, 0)), changeOf(id, null, record));
         }
         return (record == null ? this : with(slice, id, null, record)).withImport(slice, id, offset);
     }
@@ -186,16 +186,19 @@ public final class EntityTable extends Entities implements StoredValues {
      * @param before its current record; null if it is new
      */
     public EntityTable with(int slice, String entityId, @Nullable EntityRecord before, EntityRecord after) {
-        return with(records.with(slice, entityId, before, after), changeOf(entityId, after));
+        return with(records.with(slice, entityId, before, after), changeOf(entityId, before, after));
     }
 
     /** Returns a copy without the entity whose current record is {@code before}. */
     public EntityTable without(int slice, String entityId, @Nullable EntityRecord before) {
-        return before == null ? this : with(records.with(slice, entityId, before, null), changeOf(entityId, null));
+        return before == null
+                ? this
+                : with(records.with(slice, entityId, before, null), changeOf(entityId, before, null));
     }
 
-    private @Nullable RecordChange changeOf(String entityId, @Nullable EntityRecord after) {
-        return lastChange == null ? null : new RecordChange(lastChange, entityId, after);
+    private @Nullable RecordChange changeOf(
+            String entityId, @Nullable EntityRecord before, @Nullable EntityRecord after) {
+        return lastChange == null ? null : new RecordChange(lastChange, entityId, before, after);
     }
 
     @Nullable

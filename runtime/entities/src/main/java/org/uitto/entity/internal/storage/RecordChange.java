@@ -19,6 +19,10 @@ public final class RecordChange {
     @Nullable
     public EntityRecord record;
 
+    /** The record before the change; null if there was none, and once this link is consumed. */
+    @Nullable
+    public EntityRecord replaced;
+
     /** Null once this link is consumed. */
     @Nullable
     public RecordChange previous;
@@ -29,9 +33,11 @@ public final class RecordChange {
         this.entityId = "";
     }
 
-    public RecordChange(RecordChange previous, String entityId, @Nullable EntityRecord record) {
+    public RecordChange(
+            RecordChange previous, String entityId, @Nullable EntityRecord replaced, @Nullable EntityRecord record) {
         this.reader = previous.reader;
         this.entityId = entityId;
+        this.replaced = replaced;
         this.record = record;
         this.previous = previous;
     }

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.entity.EntityCommand;
-import org.uitto.entity.View;
 import org.uitto.entity.internal.view.ViewKeys;
 import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.kryo.KryoSerializable;
@@ -14,6 +13,14 @@ import org.uitto.replicated.internal.part.Transact;
 public interface RangeCommand<Command> extends EntityCommand<Command> {
     /** The doubt of a leader that cannot compute the rows of a change. Callers recognize this text. */
     String LACKS_VIEW = "the leader's release lacks this version of the view";
+
+    /**
+     * Returns the id under which a leader records only the rows of a view that have appeared or disappeared. They are
+     * all that can change a count. A leader of Uitto 0.8 takes it for a view that it lacks, and protects the whole type.
+     */
+    static ViewKeys movesOf(ViewKeys view) {
+        return new ViewKeys(~view.id());
+    }
 
     /** Precedes the query. Its reply is sent when all earlier changes are committed, so the query sees them. */
     record Watch<Command>(ActorRef<Mark> replyTo) implements RangeCommand<Command> {}
@@ -33,7 +40,7 @@ public interface RangeCommand<Command> extends EntityCommand<Command> {
     /**
      * The keys of a view that a query has read; see {@link ViewRange}.
      *
-     * @param viewId that of its {@link ViewKeys}
+     * @param viewId that of its {@link ViewKeys}, or of their {@linkplain #movesOf moves}
      * @param lastKey the key at which a limit has ended it; empty for none
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
@@ -46,9 +53,9 @@ public interface RangeCommand<Command> extends EntityCommand<Command> {
             List<byte[]> merged,
             byte[] lastKey)
             implements KryoSerializable {
-        public static Selection of(View<?, ?> view, ViewRange range, byte[] lastKey) {
+        public static Selection of(ViewKeys view, ViewRange range, byte[] lastKey) {
             return new Selection(
-                    ViewKeys.of(view).id(),
+                    view.id(),
                     range.prefix(),
                     range.from(),
                     range.until(),

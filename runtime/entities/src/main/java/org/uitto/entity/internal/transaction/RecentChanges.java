@@ -7,12 +7,15 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.storage.RecordChange;
 import org.uitto.entity.internal.transaction.ChangedKeys.Change;
 import org.uitto.entity.internal.view.EntityRows;
 import org.uitto.entity.internal.view.ViewFunctions;
@@ -23,12 +26,12 @@ import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.part.Transact;
 
 /**
- * The entities of a part that its leader has recently changed, committed or not, with the keys of their new rows. It records them only while
+ * The entities of a part that its leader has recently changed, committed or not, with the keys of their new rows and of their {@linkplain RangeCommand#movesOf moves}. It records them only while
  * transactions use queries. Whatever it cannot tell is a conflict. For one term; not thread-safe.
  */
 public final class RecentChanges {
     /** The most changes and rows together. */
-    private static final int CAPACITY = 100_000;
+    private static final int CAPACITY = 150_000;
 
     /** A conflict that may be none. It stays on the leader, which puts its text into the outcome. */
     private record Doubt(String entityId, String doubt) implements Transact.Outdated {}
@@ -46,6 +49,9 @@ public final class RecentChanges {
 
     /** The position of each entity's latest change. */
     private final Map<String, Long> positions = new HashMap<>();
+
+    /** The last change of a record that it has seen; null for a type without views. */
+    private @Nullable RecordChange lastSeen;
 
     private long endPosition;
     private int size;
@@ -76,21 +82,48 @@ public final class RecentChanges {
             } else if ((each instanceof EntityEvent.Happened || each instanceof EntityEvent.Deleted)
                     && !((EntityEvent) each).entityId().equals(last)) {
                 last = ((EntityEvent) each).entityId();
-                add(last, after.find(type.sliceOf(last), last));
+                add(last, after.find(type.sliceOf(last), last), after.lastChange());
             }
         }
+        lastSeen = after.lastChange();
     }
 
-    private void add(String entityId, @Nullable EntityRecord record) {
-        EntityRows rows =
-                record == null || views.views().isEmpty() ? EntityRows.NONE : record.viewRows(entityId, views);
-        byte[][] keys = rows.keys().clone();
-        Arrays.setAll(keys, i -> ViewKeys.withoutEntity(keys[i]));
+    private byte[][] keysOf(String entityId, @Nullable EntityRecord record) {
+        return (record == null || views.views().isEmpty() ? EntityRows.NONE : record.viewRows(entityId, views)).keys();
+    }
+
+    /** Returns the record of an entity before the changes that follow {@link #lastSeen}. */
+    @SuppressWarnings("ReferenceEquality") // A link stands for one version of the state.
+    private @Nullable EntityRecord formerOf(
+            String entityId, @Nullable EntityRecord present, @Nullable RecordChange last) {
+        EntityRecord former = present;
+        for (RecordChange link = last;
+                link != null && link != lastSeen && link.previous != null;
+                link = link.previous) {
+            former = link.entityId.equals(entityId) ? link.replaced : former;
+        }
+        return former;
+    }
+
+    /** Streams the moves for those of {@code keys} that the ascending {@code others} lack. */
+    private static Stream<byte[]> movesOf(byte[][] keys, byte[][] others) {
+        return Arrays.stream(keys)
+                .filter(key -> Arrays.binarySearch(others, key, Arrays::compareUnsigned) < 0)
+                .map(key -> RangeCommand.movesOf(ViewKeys.ofKey(key)).relabeled(key));
+    }
+
+    private void add(String entityId, @Nullable EntityRecord record, @Nullable RecordChange last) {
+        byte[][] present = keysOf(entityId, record);
+        byte[][] former = keysOf(entityId, formerOf(entityId, record, last));
+        byte[][] keys = Stream.of(Arrays.stream(present), movesOf(present, former), movesOf(former, present))
+                .flatMap(Function.identity())
+                .map(ViewKeys::withoutEntity)
+                .toArray(byte[][]::new);
         Change change = new Change(++endPosition, entityId, keys);
         changes.add(change);
         byRowKey.add(change);
         positions.put(entityId, endPosition);
-        size += 1 + rows.keys().length;
+        size += 1 + keys.length;
         while (size > CAPACITY) {
             Change oldest = changes.remove();
             size -= 1 + oldest.keys().length;
@@ -105,6 +138,7 @@ public final class RecentChanges {
         byRowKey.clear();
         positions.clear();
         size = 0;
+        lastSeen = null;
         endPosition++;
         isRecording = false;
     }
@@ -114,6 +148,7 @@ public final class RecentChanges {
             Transact.Outdated conflict = findConflict(check);
             return Decision.of(table, List.of(new Step.Reply(check.replyTo(), conflict == null ? true : conflict)));
         }
+        lastSeen = isRecording ? lastSeen : table.lastChange();
         isRecording = true;
         lastWatchMillis = clock.getAsLong();
         return Decision.of(
@@ -137,7 +172,10 @@ public final class RecentChanges {
         RangeCommand.Selection selection = check.view().orElse(null);
         if (selection == null) {
             return new RangeCommand.Changed(changes.getLast().entityId());
-        } else if (views.views().stream().noneMatch(view -> ViewKeys.of(view).id() == selection.viewId())) {
+        } else if (views.views().stream()
+                .map(ViewKeys::of)
+                .noneMatch(view -> view.id() == selection.viewId()
+                        || RangeCommand.movesOf(view).id() == selection.viewId())) {
             return new Doubt("", RangeCommand.LACKS_VIEW);
         }
         for (String entityId : check.entityIds()) {

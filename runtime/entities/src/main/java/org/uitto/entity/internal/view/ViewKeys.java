@@ -46,7 +46,8 @@ public record ViewKeys(int id) {
         return new ViewKeys((int) checksum.getValue());
     }
 
-    public static ViewKeys ofProgressKey(byte[] key) {
+    /** Returns the view of a key of any kind, or of its progress. */
+    public static ViewKeys ofKey(byte[] key) {
         return new ViewKeys(ByteBuffer.wrap(key).getInt(2));
     }
 
@@ -86,6 +87,17 @@ public record ViewKeys(int id) {
         position.writeByte(key.length >> 8);
         position.writeByte(key.length);
         return key(kind, position.toBytes());
+    }
+
+    /** Returns a copy of another view's key with this id. */
+    public byte[] relabeled(byte[] key) {
+        return ByteBuffer.wrap(key.clone()).putInt(2, id).array();
+    }
+
+    /** Returns the position of an entity's first row with a key. */
+    public byte[] positionOf(Key key, String entityId) {
+        byte[] rowKey = rowKey(Kind.ROW, key.toBytes(), entityId, 0);
+        return Arrays.copyOfRange(rowKey, PREFIX_BYTES, rowKey.length);
     }
 
     public boolean contains(byte[] key) {

@@ -4,9 +4,10 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Optional;
+import java.util.Spliterators;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,17 +93,25 @@ public record ViewRange(
                                 && Arrays.compareUnsigned(position, ViewKeys.concat(own, until)) < 0);
     }
 
-    /** Returns the value of an encoded key that this range {@linkplain #contains contains}, without visiting the others. */
-    public <T> Optional<T> findIn(NavigableMap<byte[], T> byKey) {
-        for (byte[] own : isMerged() ? merged : List.of(prefix)) {
-            Map.Entry<byte[], T> first = byKey.ceilingEntry(ViewKeys.concat(own, from));
-            if (first != null
-                    && Arrays.compareUnsigned(ViewKeys.concat(first.getKey(), (byte) 0), ViewKeys.concat(own, until))
-                            < 0) {
-                return Optional.of(first.getValue());
-            }
-        }
-        return Optional.empty();
+    /** Returns one range for each prefix. */
+    public List<ViewRange> parts() {
+        return isMerged() ? merged.stream().map(this::partWith).toList() : List.of(this);
+    }
+
+    /** Streams the values of the positions in this range, in no useful order, without visiting the others. */
+    public <T> Stream<T> valuesIn(NavigableMap<byte[], T> byPosition) {
+        return parts().stream()
+                .filter(part -> Arrays.compareUnsigned(part.from, part.until) < 0)
+                .flatMap(part ->
+                        // The stream of a submap would first count its entries.
+                        StreamSupport.stream(
+                                Spliterators.spliteratorUnknownSize(
+                                        byPosition
+                                                .subMap(part.lowest(), part.end())
+                                                .values()
+                                                .iterator(),
+                                        0),
+                                false));
     }
 
     /** Returns the position in this range of the row at an ordinary position; null if it is not selected. */

@@ -78,12 +78,16 @@ final class RecordModel {
             return changes.add(new Change(step.id(), value));
         };
         return switch (step.method()) {
-            case LIST, ALL ->
+            case LIST, PAGES, ALL ->
                 records.entrySet().stream()
                         .filter(each -> step.method() == RecordType.Method.ALL
                                 || each.getValue().bucket() == step.bucket())
                         .map(Map.Entry::copyOf)
                         .toList();
+            case COUNT ->
+                records.values().stream()
+                        .filter(item -> item.bucket() == step.bucket())
+                        .count();
             case GET -> stored;
             case PUT -> store.apply(created);
             case UPDATE -> {

@@ -3,6 +3,7 @@ package org.uitto.laboratory.simulate.program;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Key;
 import org.uitto.entity.SimulatedEntityType;
 import org.uitto.entity.View;
+import org.uitto.entity.ViewPage;
 import org.uitto.entity.records.RecordBehavior;
 import org.uitto.entity.records.RecordCommand;
 import org.uitto.entity.transactions.Procedure;
@@ -59,16 +61,23 @@ final class RecordType {
 
     enum Method {
         LIST,
+        /** Like {@code LIST}, in pages of one record. */
+        PAGES,
+        COUNT,
         ALL,
         GET,
         PUT,
         UPDATE,
         DELETE,
         /** Creates the record if it does not exist. */
-        CREATE
+        CREATE;
+
+        boolean isQuery() {
+            return this == LIST || this == PAGES || this == COUNT;
+        }
     }
 
-    /** A call in a transaction. {@code LIST} selects the {@code bucket}, and a write moves the record there. */
+    /** A call in a transaction. A query selects the {@code bucket}, and a write moves the record there. */
     record Step(Method method, String id, long bucket) {}
 
     @KeepEvents
@@ -115,6 +124,17 @@ final class RecordType {
     static Object perform(Release release, Transaction tx, long writer, Step step) {
         return switch (step.method) {
             case LIST -> spoil(tx.list(tx.query(viewOf(release)).prefix(step.bucket)));
+            case PAGES -> {
+                Map<String, Item> found = new LinkedHashMap<>();
+                Optional<String> next = Optional.empty();
+                do {
+                    ViewPage<Item> page = tx.page(KEY, tx.query(viewOf(release)).prefix(step.bucket), 1, next);
+                    page.rows().forEach(row -> found.put(row.entityId(), row.value()));
+                    next = page.next();
+                } while (next.isPresent());
+                yield spoil(found);
+            }
+            case COUNT -> tx.count(tx.query(viewOf(release)).prefix(step.bucket));
             case ALL -> spoil(tx.all(KEY));
             case GET -> tx.get(KEY, step.id).map(Item::spoil);
             case PUT -> {

@@ -326,8 +326,8 @@ final class TransactionChecker {
             case ReplicationException.DuplicateKey _ -> kinds.contains(Kind.ADD) && program.has(Feature.UNIQUE);
             case ReplicationException.OutboxFull _ -> kinds.contains(Kind.SEND);
             case ReplicationException.ViewUnavailable unavailable -> {
-                boolean listsRecords =
-                        call.recordReads.stream().anyMatch(step -> step.method() == RecordType.Method.LIST);
+                boolean listsRecords = Stream.concat(call.recordReads.stream(), call.recordWrites.stream())
+                        .anyMatch(step -> step.method().isQuery());
                 yield (call.query != null || listsRecords)
                         && (unavailable.isBuilding() || hasUpdates)
                         && (call.query != null || !lacksView(failure) || mayHaveMetChangesOfRecords(call));

@@ -269,12 +269,13 @@ final class TransactionRequests {
             return;
         }
         for (int left = recordRandom.below(3); left > 0; left--) {
-            call.recordReads.add(anyStep(Method.GET, Method.GET, Method.LIST, Method.LIST, Method.ALL));
+            call.recordReads.add(anyStep(Method.GET, Method.GET, Method.LIST, Method.PAGES, Method.COUNT, Method.ALL));
         }
         if (!call.isAborting && recordRandom.chance(0.7)) {
             call.recordWrites.add(anyStep(Method.PUT));
             for (int left = recordRandom.below(4); left > 0; left--) {
-                call.recordWrites.add(anyStep(Method.GET, Method.PUT, Method.UPDATE, Method.DELETE, Method.CREATE));
+                call.recordWrites.add(
+                        anyStep(Method.GET, Method.PUT, Method.UPDATE, Method.DELETE, Method.CREATE, Method.COUNT));
             }
         }
     }

@@ -13,7 +13,6 @@ import org.uitto.entity.internal.storage.BatchIterator;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.HeldRecords;
 import org.uitto.entity.internal.storage.RecordChange;
-import org.uitto.entity.internal.view.ExtendedViewRequest;
 import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.entity.internal.view.ViewReply;
 import org.uitto.entity.internal.view.ViewRequest;
@@ -74,15 +73,7 @@ public final class HeldViews {
      * @throws RejectionException if this replica cannot serve the view
      */
     public Iterator<ViewReply.Row> rows(Query query, boolean isFirstOnly, Supplier<HeldRecords> records) {
-        ViewState view = ViewIndex.find(views.stream().map(HeldView::state).toList(), query.name, query.version)
-                .orElseThrow(
-                        () -> new RejectionException(ViewIndex.missing(key, slices, index, query.name, query.version)));
-        for (HeldView each : views) {
-            Rejection refusal = query.onSkipped == null ? each.refusal : each.refusalIfSkipping;
-            if (each.state.equals(view) && refusal != null) {
-                throw new RejectionException(refusal);
-            }
-        }
+        ViewState view = servedView(query);
         ViewIndex own = Objects.requireNonNull(index);
         FirstRowFilter filter = new FirstRowFilter(view.keys, query.range);
         return new BatchIterator<>() {
@@ -97,7 +88,11 @@ public final class HeldViews {
                 HeldRecords held = records.get();
                 return held.read(stored -> {
                     RowSource source = own.sourceOf(recent.get(), held, stored);
-                    ViewReply page = scan(view, wanted, query.onSkipped, source);
+                    ViewReply page = new RangeReader(own, view, source, true, query.onSkipped != null)
+                            .scan(wanted, ViewQuery.MAX_PAGE_ROWS);
+                    if (query.onSkipped != null) {
+                        query.onSkipped.accept(page.skipped());
+                    }
                     rest = page.stoppedAt().length == 0 ? null : wanted.following(page.stoppedAt());
                     return page.rows().stream()
                             .filter(row -> !isFirstOnly || filter.isFirst(row, source))
@@ -107,34 +102,25 @@ public final class HeldViews {
         };
     }
 
-    private ViewReply scan(
-            ViewState view, ViewRange range, @Nullable Consumer<List<String>> onSkipped, RowSource source) {
+    /** Counts the rows of a query without {@code onSkipped}. Blocks, and throws like {@link #rows}. */
+    public long count(Query query, HeldRecords held) {
+        ViewState view = servedView(query);
         ViewIndex own = Objects.requireNonNull(index);
-        ViewRequest<?> basic = new ViewRequest<>(
-                view.view.name(),
-                view.view.version(),
-                slices.endSlice(),
-                range.lowest(),
-                range.end(),
-                range.isDescending(),
-                ViewQuery.MAX_PAGE_ROWS,
-                own.context.system().ignoreRef());
-        var request = new ExtendedViewRequest<>(
-                basic,
-                onSkipped != null,
-                range.merged(),
-                range.after(),
-                new byte[0],
-                0,
-                ExtendedViewRequest.NOT_DISTINCT);
-        Object result = own.scan(view, source, request, true);
-        if (!(result instanceof ViewReply reply)) {
-            throw new RejectionException((Rejection) result);
+        return held.read(stored ->
+                new RangeReader(own, view, own.sourceOf(recent.get(), held, stored), true, false).count(query.range));
+    }
+
+    private ViewState servedView(Query query) {
+        ViewState view = ViewIndex.find(views.stream().map(HeldView::state).toList(), query.name, query.version)
+                .orElseThrow(
+                        () -> new RejectionException(ViewIndex.missing(key, slices, index, query.name, query.version)));
+        for (HeldView each : views) {
+            Rejection refusal = query.onSkipped == null ? each.refusal : each.refusalIfSkipping;
+            if (each.state.equals(view) && refusal != null) {
+                throw new RejectionException(refusal);
+            }
         }
-        if (onSkipped != null) {
-            onSkipped.accept(reply.skipped());
-        }
-        return reply;
+        return view;
     }
 
     /** Sorts the unwritten rows, which must happen once; see {@link UnwrittenRows#snapshot}. Blocks. */

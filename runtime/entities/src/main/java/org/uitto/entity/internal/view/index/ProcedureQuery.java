@@ -1,61 +1,51 @@
 package org.uitto.entity.internal.view.index;
 
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
-import org.uitto.entity.EntityTypeKey;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.uitto.entity.View;
 import org.uitto.entity.ViewRow;
+import org.uitto.entity.internal.storage.BatchIterator;
 import org.uitto.entity.internal.storage.DiskStore;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.RecordChange;
-import org.uitto.entity.internal.view.ExtendedViewRequest;
+import org.uitto.entity.internal.storage.StoredEntityCodec;
 import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.entity.internal.view.ViewReply;
-import org.uitto.entity.internal.view.ViewRequest;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.part.ProcedureCall;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
+import org.uitto.store.internal.StoreView;
 
 /** A query of a procedure. It reads the rows of a state that may be uncommitted, on the calling thread. */
 public final class ProcedureQuery<Value> {
-    private static final byte[] NO_POSITION = {};
-
     private final ProcedureCall.Source source;
+    private final EntityTable table;
+    private final RecordChange last;
     private final ViewIndex index;
     private final ViewState view;
     private final ViewRange range;
-    private final int limit;
-    private final ExtendedViewRequest<?> request;
 
-    private ProcedureQuery(ProcedureCall.Source source, ViewIndex index, ViewState view, ViewRange range, int limit) {
+    private ProcedureQuery(
+            ProcedureCall.Source source, EntityTable table, RecordChange last, ViewState view, ViewRange range) {
         this.source = source;
-        this.index = index;
+        this.table = table;
+        this.last = last;
+        this.index = ViewIndex.of(last);
         this.view = view;
         this.range = range;
-        this.limit = limit;
-        var basic = new ViewRequest<>(
-                view.view.name(),
-                view.view.version(),
-                EntityTypeKey.SLICES,
-                range.lowest(),
-                range.end(),
-                range.isDescending(),
-                limit,
-                source.system().<ViewReply>ignoreRef());
-        this.request = new ExtendedViewRequest<>(
-                basic, false, range.merged(), range.after(), NO_POSITION, 0, ExtendedViewRequest.NOT_DISTINCT);
     }
 
-    /** Returns the first rows of a range in {@code table}, which has all entities of its type. */
-    public static <Value> List<ViewRow<Value>> run(
-            ProcedureCall.Source source, EntityTable table, View<?, ?> view, ViewRange range, int limit) {
+    /** Returns the query of a range in {@code table}, which has all entities of its type. */
+    public static <Value> ProcedureQuery<Value> of(
+            ProcedureCall.Source source, EntityTable table, View<?, ?> view, ViewRange range) {
         RecordChange last = table.lastChange();
         for (ViewState each : last == null ? List.<ViewState>of() : ViewIndex.of(last).views) {
             if (last != null && each.view.name().equals(view.name()) && each.view.version() == view.version()) {
-                return new ProcedureQuery<Value>(source, ViewIndex.of(last), each, range, limit).run(table, last);
+                return new ProcedureQuery<>(source, table, last, each, range);
             }
         }
         throw source.fail(new RejectionException(new Rejection(
@@ -64,40 +54,71 @@ public final class ProcedureQuery<Value> {
                         + ". Pass it to Entity.withViews on each node.")));
     }
 
-    private List<ViewRow<Value>> run(EntityTable table, RecordChange last) {
+    public List<ViewRow<Value>> firstRows(int limit) {
+        return read(reader -> reader.scan(range, limit)).rows().stream()
+                .limit(limit)
+                .map(this::decode)
+                .toList();
+    }
+
+    /** Returns the rows of a part of the range, which it reads in batches. */
+    public Iterator<ViewReply.Row> rows(ViewRange part, int batchSize) {
+        return new BatchIterator<>() {
+            private @Nullable ViewRange rest = part;
+
+            @Override
+            protected @Nullable List<ViewReply.Row> nextBatch() {
+                ViewRange wanted = rest;
+                if (wanted == null) {
+                    return null;
+                }
+                ViewReply batch = read(reader -> reader.scan(wanted, batchSize));
+                rest = batch.stoppedAt().length == 0 ? null : wanted.following(batch.stoppedAt());
+                return batch.rows();
+            }
+        };
+    }
+
+    public long count() {
+        return read(reader -> reader.count(range));
+    }
+
+    public ViewRow<Value> decode(ViewReply.Row row) {
+        return row.decode(range, valueOf(row));
+    }
+
+    private <T> T read(Function<RangeReader, T> query) {
         DiskStore store = index.store;
         if (store != null && source.isRehearsal()) {
             ViewRows recent = index.recentRows();
-            return store.copy.read(
-                    stored -> scan(new RowSource(index.key, table.rangeOrAll(), recent, false, stored, store.codec)));
+            return store.copy.read(stored -> run(query, recent, stored, store.codec));
         } else if (source.isRehearsal()) {
-            return scan(new RowSource(index.key, table.rangeOrAll(), index.recentRows(), true, null, null));
+            return run(query, index.recentRows(), null, null);
         }
-        Rejection refusal = index.refusalOf(view, request);
+        Rejection refusal = index.refusalOf(view, range.isMerged(), false);
         if (refusal != null) {
             throw source.fail(new RejectionException(refusal));
         } else if (store == null) {
-            return scan(new RowSource(index.key, table.rangeOrAll(), index.uncommitted.after(last), true, null, null));
+            return run(query, index.uncommitted.after(last), null, null);
         }
         var _ = index.committedRows(); // The rehearsal sorts them.
         source.beforeStoredQuery();
         ViewRows recent = index.uncommitted.after(last);
-        return store.readOnReplica(
-                stored -> scan(new RowSource(index.key, table.rangeOrAll(), recent, false, stored, store.codec)));
+        return store.readOnReplica(stored -> run(query, recent, stored, store.codec));
     }
 
-    private List<ViewRow<Value>> scan(RowSource rows) {
+    private <T> T run(
+            Function<RangeReader, T> query,
+            ViewRows recent,
+            @Nullable StoreView stored,
+            @Nullable StoredEntityCodec codec) {
+        RowSource rows = new RowSource(index.key, table.rangeOrAll(), recent, stored == null, stored, codec);
         boolean mayHaveFailures = view.mayHaveFailures() || index.uncommitted.mayHaveFailures();
-        Object result = index.scan(view, rows, request, mayHaveFailures);
-        if (!(result instanceof ViewReply reply)) {
-            throw source.fail(new RejectionException((Rejection) result));
+        try {
+            return query.apply(new RangeReader(index, view, rows, mayHaveFailures, false));
+        } catch (RejectionException e) {
+            throw source.fail(e);
         }
-        List<ViewRow<Value>> found = new ArrayList<>();
-        for (ViewReply.Row row :
-                reply.rows().subList(0, Math.min(limit, reply.rows().size()))) {
-            found.add(row.decode(range, valueOf(row)));
-        }
-        return Collections.unmodifiableList(found);
     }
 
     @SuppressWarnings("unchecked") // The same function has returned it.

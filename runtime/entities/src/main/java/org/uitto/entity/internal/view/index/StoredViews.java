@@ -59,7 +59,7 @@ final class StoredViews implements DiskViews {
         Map<ViewKeys, byte[]> stored = new LinkedHashMap<>();
         store.copy.read(view -> {
             view.scan(ALL_KEYS, ViewKeys.concat(ALL_KEYS, (byte) (ViewKeys.PROGRESS + 1)), (key, value) -> {
-                stored.put(ViewKeys.ofProgressKey(key), value);
+                stored.put(ViewKeys.ofKey(key), value);
                 return true;
             });
             return stored;

@@ -169,6 +169,7 @@ public final class ViewIndex implements RecordChange.Reader {
             }
             change.previous = null;
             change.record = null;
+            change.replaced = null;
             change = previous;
         }
     }

@@ -336,7 +336,7 @@
       <!-- mvn -pl samples -am -Pversus verify -DskipTests: this module's etcd beside Debian's. See docs/reference/benchmarks.md. -->
       <id>versus</id>
       <properties>
-        <!-- Or BesideRedis, Performance, BesideRelease, ShopBenchmark, with their packages: each says what its arguments are. -->
+        <!-- Or BesideRedis, Performance, BesideRelease, with their packages: each says what its arguments are. -->
         <versus.program>org.uitto.samples.etcd.BesideEtcd</versus.program>
         <!-- Seconds of warm-up, windows of each, their seconds, puts in flight, killed leaders. -->
         <versus.args>105 7 3 256 2</versus.args>

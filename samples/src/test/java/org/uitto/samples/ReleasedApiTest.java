@@ -6,6 +6,8 @@ import java.io.File;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,6 +17,10 @@ import org.uitto.internal.testing.ApiList;
 @Tag("thorough")
 @Tag("acceptance")
 class ReleasedApiTest {
+    /** The records that Uitto returns gain components, so their constructors are not part of the API. */
+    private static final Pattern RESULT_CONSTRUCTOR =
+            Pattern.compile("[\\w.]+(Status|Summary|Report|Outcome)(\\$\\w+)?\\(.*\\): CONSTRUCTOR_REMOVED");
+
     private static final List<String> THIS_VERSION = Stream.of(
                     System.getProperty("java.class.path").split(File.pathSeparator))
             .filter(entry -> !entry.endsWith("test-classes"))
@@ -27,9 +33,13 @@ class ReleasedApiTest {
 
         assertEquals(
                 Set.of(
+                        "org.uitto.backup.RestoreChoice(java.util.Map, java.util.OptionalInt): CONSTRUCTOR_REMOVED",
+                        "org.uitto.backup.RestoreChoice(java.util.Map, java.util.OptionalInt, boolean): CONSTRUCTOR_REMOVED",
                         "org.uitto.entity.transactions.BlockingTransactions.withIdempotencyKey(java.lang.String, java.lang.String): METHOD_REMOVED",
                         "org.uitto.entity.transactions.Transactions.withIdempotencyKey(java.lang.String, java.lang.String): METHOD_REMOVED"),
-                comparison.incompatibilities(),
+                comparison.incompatibilities().stream()
+                        .filter(RESULT_CONSTRUCTOR.asMatchPredicate().negate())
+                        .collect(Collectors.toSet()),
                 "Break a program only where users gain, and put its step into the changelog");
     }
 }

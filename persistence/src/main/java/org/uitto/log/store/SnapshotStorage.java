@@ -141,12 +141,7 @@ public final class SnapshotStorage extends AbstractPersistentActorWithTimers {
      * @param keepsFiles whether the reader needs the snapshot's files too, which delays a purge
      */
     public record ReadPiece(SnapshotInfo info, long offset, int maxBytes, boolean keepsFiles, ActorRef<Piece> replyTo)
-            implements Request {
-        /** Creates the request of a reader that needs the files too. */
-        public ReadPiece(SnapshotInfo info, long offset, int maxBytes, ActorRef<Piece> replyTo) {
-            this(info, offset, maxBytes, true, replyTo);
-        }
-    }
+            implements Request {}
 
     /** The reply to {@link ReadPiece}: up to the requested number of bytes; none if the snapshot no longer exists. */
     public record Piece(ByteString bytes) implements NoSerializationVerificationNeeded {}

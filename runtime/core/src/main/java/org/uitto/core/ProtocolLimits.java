@@ -27,26 +27,4 @@ public record ProtocolLimits(
         long maxInFlightBytes,
         long retainedLogBytes,
         long leaseNanos,
-        boolean compactsFirstEntry) {
-    /** Creates the limits of a group whose log determines its state. */
-    public ProtocolLimits(
-            long electionTimeoutMinNanos,
-            long electionTimeoutMaxNanos,
-            long resendNanos,
-            long maxAppendBytes,
-            int maxInFlightMessages,
-            long maxInFlightBytes,
-            long retainedLogBytes,
-            long leaseNanos) {
-        this(
-                electionTimeoutMinNanos,
-                electionTimeoutMaxNanos,
-                resendNanos,
-                maxAppendBytes,
-                maxInFlightMessages,
-                maxInFlightBytes,
-                retainedLogBytes,
-                leaseNanos,
-                false);
-    }
-}
+        boolean compactsFirstEntry) {}

@@ -22,7 +22,7 @@ import org.uitto.log.internal.InMemoryLog;
 
 /** Tests that a follower's log converges to the leader's, and how many round trips that takes (paper §5.3). */
 class LogRepairTest {
-    private static final ProtocolLimits SMALL = new ProtocolLimits(100, 200, 50, 60, 2, 1_000, 1, 0);
+    private static final ProtocolLimits SMALL = new ProtocolLimits(100, 200, 50, 60, 2, 1_000, 1, 0, false);
 
     static Stream<Arguments> logsOfFigure7() {
         return Stream.of(

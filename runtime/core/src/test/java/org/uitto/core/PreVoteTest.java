@@ -76,7 +76,7 @@ class PreVoteTest {
 
     /** A follower of c, with clocks that are trusted or not. */
     private static SoloNode followingC(long leaseNanos) {
-        ProtocolLimits limits = new ProtocolLimits(100, 200, 50, 100_000, 2, 1_000_000, 1, leaseNanos);
+        ProtocolLimits limits = new ProtocolLimits(100, 200, 50, 100_000, 2, 1_000_000, 1, leaseNanos, false);
         SoloNode node = new SoloNode(A, THREE, log(1, 3), follower(3, log(1, 3)).state, limits);
         node.on(new Heartbeat(3, C, 1, 0, false));
         return node;

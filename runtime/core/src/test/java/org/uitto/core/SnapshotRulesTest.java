@@ -259,7 +259,7 @@ class SnapshotRulesTest {
     @Test
     void compactionRetainsTheConfiguredBytes() {
         long entryBytes = log(1).lengthBytes();
-        ProtocolLimits limits = new ProtocolLimits(100, 200, 50, 100_000, 2, 1_000_000, 2 * entryBytes, 0);
+        ProtocolLimits limits = new ProtocolLimits(100, 200, 50, 100_000, 2, 1_000_000, 2 * entryBytes, 0, false);
         SoloNode node = new SoloNode(
                 A,
                 THREE,

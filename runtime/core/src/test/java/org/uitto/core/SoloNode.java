@@ -37,7 +37,7 @@ final class SoloNode {
     static final NodeId E = new NodeId("e");
     static final List<NodeId> THREE = List.of(A, B, C);
     static final List<NodeId> FIVE = List.of(A, B, C, D, E);
-    static final ProtocolLimits LIMITS = new ProtocolLimits(100, 200, 50, 100_000, 2, 1_000_000, 1, 90);
+    static final ProtocolLimits LIMITS = new ProtocolLimits(100, 200, 50, 100_000, 2, 1_000_000, 1, 90, false);
 
     final NodeId self;
     final InMemoryLog log;

@@ -37,7 +37,8 @@ class WindowRulesTest {
     }
 
     private static SoloNode leaderWith(long maxAppendBytes, int maxMessages, long maxBytes) {
-        return leader(4, THREE, log(), new ProtocolLimits(100, 200, 50, maxAppendBytes, maxMessages, maxBytes, 1, 0));
+        return leader(
+                4, THREE, log(), new ProtocolLimits(100, 200, 50, maxAppendBytes, maxMessages, maxBytes, 1, 0, false));
     }
 
     private static List<AppendEntries> sentTo(NodeId peer, Transition transition) {

@@ -46,19 +46,6 @@ public record BackupStatus(
         notices = List.copyOf(notices);
     }
 
-    /** Creates a status without problems and notices. */
-    public BackupStatus(
-            String location,
-            Optional<String> node,
-            Optional<Instant> lastPoint,
-            Duration age,
-            Duration interval,
-            Instant expiry,
-            List<String> errors,
-            List<String> omitted) {
-        this(location, node, lastPoint, age, interval, expiry, errors, omitted, List.of(), List.of());
-    }
-
     /** Merges the views of several nodes. */
     static Optional<BackupStatus> of(List<Report> reports) {
         Optional<Report> holder = reports.stream().filter(Report::holdsLease).findFirst();

@@ -51,25 +51,10 @@ public record BackupSummary(
         unlisted = List.copyOf(unlisted);
     }
 
-    /** Creates the summary of a backup without shared logs. */
-    public BackupSummary(BackupLabel label, List<GroupBackup> groups, List<String> missing, List<String> unlisted) {
-        this(label, groups, missing, unlisted, Map.of());
-    }
-
     /** Returns the name of a group, with the types that it has if it is a shared log. */
     public String describe(String group) {
         List<String> types = parts.getOrDefault(group, List.of());
         return types.isEmpty() ? group : group + " (" + String.join(", ", types) + ")";
-    }
-
-    /** Creates the summary of a backup for which all nodes have listed their groups. */
-    public BackupSummary(BackupLabel label, List<GroupBackup> groups, List<String> missing) {
-        this(label, groups, missing, List.of());
-    }
-
-    /** Creates the summary of a complete backup. */
-    public BackupSummary(BackupLabel label, List<GroupBackup> groups) {
-        this(label, groups, List.of());
     }
 
     /**

@@ -36,21 +36,11 @@ public record RestoreChoice(
     public static final String ALL = "all";
 
     /** The default options. */
-    public static final RestoreChoice USUAL = new RestoreChoice(Map.of(), OptionalInt.empty());
+    public static final RestoreChoice USUAL = new RestoreChoice(Map.of(), OptionalInt.empty(), false, false);
 
     public RestoreChoice {
         members = Collections.unmodifiableMap(new TreeMap<>(members));
         allowsPartial |= allowsMissingFirstGroup;
-    }
-
-    /** Creates options that allow either every partial backup or none. */
-    public RestoreChoice(Map<String, Set<String>> members, OptionalInt skipped, boolean allowsMissingFirstGroup) {
-        this(members, skipped, allowsMissingFirstGroup, false);
-    }
-
-    /** Creates options that require a complete backup. */
-    public RestoreChoice(Map<String, Set<String>> members, OptionalInt skipped) {
-        this(members, skipped, false);
     }
 
     void requireComplete(BackupChain backup) throws UnusableBackupException {

@@ -139,7 +139,7 @@ public final class Balancing {
                         .thenApply(node -> NodeCensus.of(
                                 address,
                                 node.replicas().stream()
-                                        .map(replica -> new ReplicaStatus(replica, 0, false, 0, ""))
+                                        .map(replica -> ReplicaStatus.of(replica, 0))
                                         .toList(),
                                 node.silent())));
     }

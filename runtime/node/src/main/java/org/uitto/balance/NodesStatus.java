@@ -27,12 +27,7 @@ public record NodesStatus(List<Node> nodes, State state, String reason, NodeId c
      *
      * @param isRetiring whether {@link org.uitto.Operations#retireNodes} has started for it, and has not completed
      */
-    public record Node(NodeId id, String address, Optional<String> zone, boolean isResponsive, boolean isRetiring) {
-        /** Creates a node that is not retiring. */
-        public Node(NodeId id, String address, Optional<String> zone, boolean isResponsive) {
-            this(id, address, zone, isResponsive, false);
-        }
-    }
+    public record Node(NodeId id, String address, Optional<String> zone, boolean isResponsive, boolean isRetiring) {}
 
     /** A decision with its reason, and its time in milliseconds since 1970. */
     public record Decision(long atMillis, String text) {}

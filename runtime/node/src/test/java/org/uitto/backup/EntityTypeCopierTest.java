@@ -137,10 +137,12 @@ class EntityTypeCopierTest {
         BackupSummary partial = new BackupSummary(
                 new BackupLabel(1, "cluster", Instant.EPOCH, Optional.empty()),
                 List.of(new GroupBackup(SECOND, "a", new TreeSet<>(), Optional.empty(), LogPosition.ZERO, 0, 0, 0)),
-                List.of(FIRST));
+                List.of(FIRST),
+                List.of(),
+                Map.of());
 
         assertThrows(UnusableBackupException.class, () -> RestoreChoice.USUAL.requireFirstGroups(partial));
-        new RestoreChoice(Map.of(), OptionalInt.empty(), true).requireFirstGroups(partial);
+        new RestoreChoice(Map.of(), OptionalInt.empty(), true, false).requireFirstGroups(partial);
     }
 
     private static void restore(List<String> groups, List<String> missing, Map<String, List<String>> parts)

@@ -26,7 +26,10 @@ class RestoreChoiceTest {
             List.of(Path.of("file")),
             List.of(new BackupSummary(
                     new BackupLabel(1, "test", Instant.EPOCH, Optional.empty()),
-                    List.of(group("everywhere", ALL), group("own", Set.of("b", "c", "d"))))));
+                    List.of(group("everywhere", ALL), group("own", Set.of("b", "c", "d"))),
+                    List.of(),
+                    List.of(),
+                    Map.of())));
 
     private static GroupBackup group(String name, Set<String> voters) {
         return new GroupBackup(name, "b", voters, Optional.empty(), new LogPosition(1, 1), 0, 1, 1);
@@ -36,7 +39,7 @@ class RestoreChoiceTest {
             throws UnusableBackupException {
         SortedMap<NodeId, Member> nodes = new TreeMap<>();
         ALL.forEach(node -> nodes.put(new NodeId(node), Member.at(node + ":1")));
-        return new RestoreChoice(members, OptionalInt.empty()).membersIn(BACKUP, nodes);
+        return new RestoreChoice(members, OptionalInt.empty(), false, false).membersIn(BACKUP, nodes);
     }
 
     @Test

@@ -22,6 +22,7 @@ import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.role.DiskStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
@@ -71,7 +72,9 @@ class BalancePlanBuilderTest {
                         List.of(),
                         Optional.empty(),
                         false,
-                        Optional.empty()))
+                        Optional.empty(),
+                        ProtocolVersion.FIRST,
+                        false))
                 .toList());
     }
 

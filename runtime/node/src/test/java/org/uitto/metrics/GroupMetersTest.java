@@ -9,6 +9,7 @@ import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.role.DiskStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
@@ -42,7 +43,9 @@ class GroupMetersTest {
                 List.of(peer),
                 Optional.empty(),
                 false,
-                Optional.empty());
+                Optional.empty(),
+                ProtocolVersion.FIRST,
+                false);
         return GroupMeters.lag(leader, B);
     }
 

@@ -16,6 +16,7 @@ import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.log.StorageId;
 import org.uitto.log.internal.LogRewriter;
 import org.uitto.recovery.RecoveryAnalysis.Reply;
@@ -54,7 +55,9 @@ class RecoveryAnalysisTest {
                         List.of(),
                         Optional.empty(),
                         false,
-                        Optional.of(trouble).filter(words -> !words.isEmpty())));
+                        Optional.of(trouble).filter(words -> !words.isEmpty()),
+                        ProtocolVersion.FIRST,
+                        false));
     }
 
     private static Reply reply(String node, Role role, long lastIndex) {

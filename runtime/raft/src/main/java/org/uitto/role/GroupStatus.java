@@ -9,7 +9,6 @@ import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 
 /**
  * The status of one node's replica of a group.
@@ -80,80 +79,6 @@ public record GroupStatus(
 
     public GroupStatus {
         peers = List.copyOf(peers);
-    }
-
-    /** Creates a status without a name conflict. */
-    public GroupStatus(
-            GroupId group,
-            NodeId node,
-            long incarnation,
-            Role role,
-            long term,
-            Optional<NodeId> votedFor,
-            Optional<NodeId> leader,
-            LogStatus log,
-            DiskStatus disk,
-            Configuration configuration,
-            long configurationIndex,
-            List<PeerStatus> peers,
-            Optional<NodeId> transferTarget,
-            boolean quiescent,
-            Optional<String> trouble,
-            int version) {
-        this(
-                group,
-                node,
-                incarnation,
-                role,
-                term,
-                votedFor,
-                leader,
-                log,
-                disk,
-                configuration,
-                configurationIndex,
-                peers,
-                transferTarget,
-                quiescent,
-                trouble,
-                version,
-                false);
-    }
-
-    /** Creates the status of a node of Uitto 0.1. */
-    public GroupStatus(
-            GroupId group,
-            NodeId node,
-            long incarnation,
-            Role role,
-            long term,
-            Optional<NodeId> votedFor,
-            Optional<NodeId> leader,
-            LogStatus log,
-            DiskStatus disk,
-            Configuration configuration,
-            long configurationIndex,
-            List<PeerStatus> peers,
-            Optional<NodeId> transferTarget,
-            boolean quiescent,
-            Optional<String> trouble) {
-        this(
-                group,
-                node,
-                incarnation,
-                role,
-                term,
-                votedFor,
-                leader,
-                log,
-                disk,
-                configuration,
-                configurationIndex,
-                peers,
-                transferTarget,
-                quiescent,
-                trouble,
-                ProtocolVersion.FIRST);
     }
 
     /** Returns the position of the last log entry. */

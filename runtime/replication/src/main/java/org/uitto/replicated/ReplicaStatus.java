@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.apache.pekko.annotation.InternalApi;
 import org.uitto.role.GroupStatus;
 
 /**
@@ -45,114 +46,6 @@ public record ReplicaStatus(
         parts = List.copyOf(parts);
     }
 
-    /** Creates a status of a replica that is not one of a shared log. */
-    public ReplicaStatus(
-            GroupStatus group,
-            long appliedIndex,
-            boolean snapshotUnderWay,
-            int sessionCount,
-            String stateDigest,
-            FailedEntities failedEntities,
-            Optional<String> memoryLimit,
-            OldVersions oldVersions,
-            List<ViewStatus> views,
-            ReleaseStatus release) {
-        this(
-                group,
-                appliedIndex,
-                snapshotUnderWay,
-                sessionCount,
-                stateDigest,
-                failedEntities,
-                memoryLimit,
-                oldVersions,
-                views,
-                release,
-                List.of());
-    }
-
-    /** Creates a status of a replica that can read all its data. */
-    public ReplicaStatus(
-            GroupStatus group,
-            long appliedIndex,
-            boolean snapshotUnderWay,
-            int sessionCount,
-            String stateDigest,
-            FailedEntities failedEntities,
-            Optional<String> memoryLimit,
-            OldVersions oldVersions,
-            List<ViewStatus> views) {
-        this(
-                group,
-                appliedIndex,
-                snapshotUnderWay,
-                sessionCount,
-                stateDigest,
-                failedEntities,
-                memoryLimit,
-                oldVersions,
-                views,
-                ReleaseStatus.COMPATIBLE);
-    }
-
-    /** Creates a status of a replica without views. */
-    public ReplicaStatus(
-            GroupStatus group,
-            long appliedIndex,
-            boolean snapshotUnderWay,
-            int sessionCount,
-            String stateDigest,
-            FailedEntities failedEntities,
-            Optional<String> memoryLimit,
-            OldVersions oldVersions) {
-        this(
-                group,
-                appliedIndex,
-                snapshotUnderWay,
-                sessionCount,
-                stateDigest,
-                failedEntities,
-                memoryLimit,
-                oldVersions,
-                List.of());
-    }
-
-    /** Creates a status of a replica whose stored data has not been checked for old versions. */
-    public ReplicaStatus(
-            GroupStatus group,
-            long appliedIndex,
-            boolean snapshotUnderWay,
-            int sessionCount,
-            String stateDigest,
-            FailedEntities failedEntities,
-            Optional<String> memoryLimit) {
-        this(
-                group,
-                appliedIndex,
-                snapshotUnderWay,
-                sessionCount,
-                stateDigest,
-                failedEntities,
-                memoryLimit,
-                OldVersions.UNKNOWN);
-    }
-    /** Creates a status of a replica below the memory limit. */
-    public ReplicaStatus(
-            GroupStatus group,
-            long appliedIndex,
-            boolean snapshotUnderWay,
-            int sessionCount,
-            String stateDigest,
-            FailedEntities failedEntities) {
-        this(group, appliedIndex, snapshotUnderWay, sessionCount, stateDigest, failedEntities, Optional.empty());
-    }
-
-    /** Creates a status without failed entities. */
-    public ReplicaStatus(
-            GroupStatus group, long appliedIndex, boolean snapshotUnderWay, int sessionCount, String stateDigest) {
-        this(group, appliedIndex, snapshotUnderWay, sessionCount, stateDigest, FailedEntities.NONE);
-    }
-
     /** Returns the named failed entities by the group of their type, with their own ids. Those of a shared log otherwise start with that group. */
     public SortedMap<String, List<FailedEntities.Failure>> failuresByGroup() {
         SortedMap<String, List<FailedEntities.Failure>> byGroup = new TreeMap<>();
@@ -164,6 +57,27 @@ public record ReplicaStatus(
                     .add(new FailedEntities.Failure(key[key.length - 1], failure.event(), failure.error()));
         }
         return byGroup;
+    }
+
+    /**
+     * Returns the status of a replica of which only the group's status and the applied index are known.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public static ReplicaStatus of(GroupStatus group, long appliedIndex) {
+        return new ReplicaStatus(
+                group,
+                appliedIndex,
+                false,
+                0,
+                "",
+                FailedEntities.NONE,
+                Optional.empty(),
+                OldVersions.UNKNOWN,
+                List.of(),
+                ReleaseStatus.COMPATIBLE,
+                List.of());
     }
 
     /** Returns a copy with all durations set to 0; see {@link GroupStatus#withoutTimes()}. */

@@ -155,7 +155,7 @@ class TransfersUnderFaultsTest {
         Restore.to(
                 settings,
                 BackupChain.endingWith(backup),
-                new RestoreChoice(Map.of(RestoreChoice.ALL, Set.of("a")), OptionalInt.empty()));
+                new RestoreChoice(Map.of(RestoreChoice.ALL, Set.of("a")), OptionalInt.empty(), false, false));
         ActorSystem<Void> node = ActorSystem.create(Behaviors.empty(), "restored", settings);
         try {
             ClusterSharding.get(node).init(Entity.of(Account.KEY, context -> new Account(context.getEntityId())));

@@ -40,7 +40,6 @@ final class ShopCluster implements AutoCloseable {
     private final List<String> javaOptions;
     private final ActorSystem<Void> client;
     private final Map<String, Process> processes = new HashMap<>();
-    private final Queue<Batch> batches = new ConcurrentLinkedQueue<>();
     private final Map<String, Batch> latestByTag = new ConcurrentHashMap<>();
     private final Queue<String> output = new ConcurrentLinkedQueue<>();
 
@@ -87,7 +86,6 @@ final class ShopCluster implements AutoCloseable {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 if (Batch.isBatch(line)) {
                     Batch batch = Batch.parse(node, line);
-                    batches.add(batch);
                     latestByTag.put(batch.tag(), batch);
                 } else {
                     output.add(node + ": " + line);
@@ -147,36 +145,17 @@ final class ShopCluster implements AutoCloseable {
         return others.get(groupsLedBy(others.getFirst()).isEmpty() ? 1 : 0);
     }
 
-    /**
-     * The times after a kill.
-     *
-     * @param resumedMillis until every tag of the killed node had reached a handler on another node
-     * @param caughtUpMillis until the handlers of all tags had received events that are newer than the resumption
-     */
-    record Failover(long resumedMillis, long caughtUpMillis) {}
-
     /** Kills a node that projects, and waits until the others have taken over. Needs a load. */
-    Failover kill(String node) throws Exception {
+    void kill(String node) throws Exception {
         await(node + " projects", () -> isProjecting(node));
-        long killedMillis = System.currentTimeMillis();
         Objects.requireNonNull(processes.remove(node)).destroyForcibly().waitFor();
         await("the projections of " + node + " resume", () -> !isProjecting(node));
         long resumedMillis = System.currentTimeMillis();
         await("the projections catch up", () -> isProjectedSince(resumedMillis));
-        return new Failover(resumedMillis - killedMillis, System.currentTimeMillis() - killedMillis);
     }
 
     private boolean isProjecting(String node) {
         return latestByTag.values().stream().anyMatch(batch -> batch.node().equals(node));
-    }
-
-    /** Returns the sorted delays of the events that reached a handler after {@code millis}. */
-    long[] delaysSince(long millis) {
-        return batches.stream()
-                .filter(batch -> batch.atMillis() > millis)
-                .flatMapToLong(batch -> batch.delaysMillis().stream().mapToLong(Long::longValue))
-                .sorted()
-                .toArray();
     }
 
     /** Waits until the view has exactly these quantities. */

@@ -20,7 +20,9 @@ class BackupTextTest {
                 Duration.ofMinutes(1),
                 Instant.EPOCH,
                 errors,
-                omitted);
+                omitted,
+                List.of(),
+                List.of());
         return BackupText.problems(status).stream().map(Finding::kind).toList();
     }
 

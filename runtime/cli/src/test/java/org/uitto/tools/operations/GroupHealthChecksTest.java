@@ -16,7 +16,11 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.log.StorageId;
+import org.uitto.replicated.FailedEntities;
+import org.uitto.replicated.OldVersions;
+import org.uitto.replicated.ReleaseStatus;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
@@ -54,8 +58,23 @@ class GroupHealthChecksTest {
                 List.of(),
                 Optional.empty(),
                 false,
-                Optional.empty());
-        return new NodeStatus(List.of(new ReplicaStatus(status, 1, false, 1, "")), List.of());
+                Optional.empty(),
+                ProtocolVersion.FIRST,
+                false);
+        return new NodeStatus(
+                List.of(new ReplicaStatus(
+                        status,
+                        1,
+                        false,
+                        1,
+                        "",
+                        FailedEntities.NONE,
+                        Optional.empty(),
+                        OldVersions.UNKNOWN,
+                        List.of(),
+                        ReleaseStatus.COMPATIBLE,
+                        List.of())),
+                List.of());
     }
 
     private static ClusterView view(NodeStatus... nodes) {
@@ -100,8 +119,10 @@ class GroupHealthChecksTest {
                 List.of(),
                 Optional.empty(),
                 false,
-                Optional.empty());
-        return new NodeStatus(List.of(kv, new ReplicaStatus(status, 0, false, 0, "")), List.of());
+                Optional.empty(),
+                ProtocolVersion.FIRST,
+                false);
+        return new NodeStatus(List.of(kv, ReplicaStatus.of(status, 0)), List.of());
     }
 
     @Test

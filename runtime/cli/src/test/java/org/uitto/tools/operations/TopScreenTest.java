@@ -18,6 +18,7 @@ import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.OldVersions;
 import org.uitto.replicated.ReleaseStatus;
@@ -67,8 +68,21 @@ class TopScreenTest {
                 role == Role.LEADER ? List.of(peer) : List.of(),
                 Optional.empty(),
                 false,
-                trouble);
-        return new ReplicaStatus(status, commitIndex, false, 1, "");
+                trouble,
+                ProtocolVersion.FIRST,
+                false);
+        return new ReplicaStatus(
+                status,
+                commitIndex,
+                false,
+                1,
+                "",
+                FailedEntities.NONE,
+                Optional.empty(),
+                OldVersions.UNKNOWN,
+                List.of(),
+                ReleaseStatus.COMPATIBLE,
+                List.of());
     }
 
     private static ClusterView view(List<ReplicaStatus> ofA, List<ReplicaStatus> ofB) {
@@ -133,8 +147,18 @@ class TopScreenTest {
     @Test
     void namesFailedEntitiesAndTheirEvents() {
         FailedEntities failed = new FailedEntities(12, List.of(new FailedEntities.Failure("anna", "Paid", "Overflow")));
-        ReplicaStatus follower =
-                new ReplicaStatus(follows("cart", 5, Optional.empty()).group(), 5, false, 1, "", failed);
+        ReplicaStatus follower = new ReplicaStatus(
+                follows("cart", 5, Optional.empty()).group(),
+                5,
+                false,
+                1,
+                "",
+                failed,
+                Optional.empty(),
+                OldVersions.UNKNOWN,
+                List.of(),
+                ReleaseStatus.COMPATIBLE,
+                List.of());
 
         assertEquals(
                 List.of(
@@ -158,7 +182,10 @@ class TopScreenTest {
                 "",
                 FailedEntities.NONE,
                 Optional.empty(),
-                versions);
+                versions,
+                List.of(),
+                ReleaseStatus.COMPATIBLE,
+                List.of());
         ClusterView view = view(List.of(leads("cart", 5, 0)), List.of(follower));
 
         assertEquals(List.of(), view.problems());

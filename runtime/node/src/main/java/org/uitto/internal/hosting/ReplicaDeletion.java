@@ -179,7 +179,7 @@ final class ReplicaDeletion {
     }
 
     private ReplicaStatus status() {
-        return new ReplicaStatus(
+        return ReplicaStatus.of(
                 new GroupStatus(
                         order.group(),
                         self,
@@ -196,10 +196,8 @@ final class ReplicaDeletion {
                         Optional.empty(),
                         false,
                         Optional.empty(),
-                        environment.settings().raft().version()),
-                0,
-                false,
-                0,
-                "");
+                        environment.settings().raft().version(),
+                        false),
+                0);
     }
 }

@@ -13,6 +13,7 @@ import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.role.DiskStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
@@ -60,7 +61,9 @@ class LeaderSearchTest {
                 peers,
                 Optional.empty(),
                 false,
-                Optional.empty());
+                Optional.empty(),
+                ProtocolVersion.FIRST,
+                false);
     }
 
     @Test

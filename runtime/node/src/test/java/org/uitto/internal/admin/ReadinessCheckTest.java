@@ -109,7 +109,7 @@ class ReadinessCheckTest {
                 Optional.empty(),
                 ProtocolVersion.PRESENT,
                 false);
-        return new ReplicaStatus(group, appliedIndex, false, 0, "");
+        return ReplicaStatus.of(group, appliedIndex);
     }
 
     /** Checks {@code own} against a leader that has committed and replicated all entries up to {@link #LAST}. */

@@ -72,7 +72,7 @@ class CensusTest {
                             Map.of(new NodeId("a"), Member.at("a:1"), new NodeId("b"), Member.at("b:1")))
                     .speaking(2);
             return completedFuture(started.getOrDefault(group, Optional.empty()))
-                    .thenApply(role -> new ReplicaStatus(
+                    .thenApply(role -> ReplicaStatus.of(
                             new GroupStatus(
                                     group,
                                     new NodeId("a"),
@@ -88,11 +88,10 @@ class CensusTest {
                                     List.of(),
                                     Optional.empty(),
                                     false,
-                                    Optional.empty()),
-                            0,
-                            false,
-                            0,
-                            ""));
+                                    Optional.empty(),
+                                    ProtocolVersion.FIRST,
+                                    false),
+                            0));
         }
 
         @Override

@@ -16,6 +16,7 @@ import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.role.DiskStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
@@ -79,7 +80,9 @@ class LeaderPlacementTest {
                 List.of(peers),
                 transferTarget,
                 false,
-                Optional.empty());
+                Optional.empty(),
+                ProtocolVersion.FIRST,
+                false);
     }
 
     private Optional<NodeId> at(long seconds, GroupStatus status) {
@@ -255,7 +258,9 @@ class LeaderPlacementTest {
                 status.peers(),
                 status.transferTarget(),
                 status.quiescent(),
-                status.trouble());
+                status.trouble(),
+                ProtocolVersion.FIRST,
+                false);
     }
 
     @Test

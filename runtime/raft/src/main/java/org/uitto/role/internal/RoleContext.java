@@ -309,6 +309,7 @@ final class RoleContext {
                 transferTarget(state),
                 state.isQuiescent(),
                 trouble,
-                setup.settings().version());
+                setup.settings().version(),
+                false);
     }
 }

@@ -43,7 +43,8 @@ final class StatusReport {
                 Optional.empty(),
                 false,
                 trouble,
-                setup.settings().version());
+                setup.settings().version(),
+                false);
     }
 
     static LogStatus ofLog(InMemoryLog log, long commitIndex, long durableIndex) {

@@ -6,6 +6,7 @@ import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.role.DiskStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.LogStatus;
@@ -32,6 +33,8 @@ public final class Statuses {
                 List.of(),
                 Optional.empty(),
                 false,
-                Optional.empty());
+                Optional.empty(),
+                ProtocolVersion.FIRST,
+                false);
     }
 }

@@ -112,7 +112,10 @@ class SharedLogBackupTest {
         try (NotebookCluster restored = cluster("restored", settings, "x", "y", "z")) {
             BackupChain chain = BackupChain.endingWith(folder.resolve("last"));
             RestoreChoice apart = new RestoreChoice(
-                    Map.of("entities-Kept", Set.of("x"), "entities-Plain", Set.of("x", "y")), OptionalInt.empty());
+                    Map.of("entities-Kept", Set.of("x"), "entities-Plain", Set.of("x", "y")),
+                    OptionalInt.empty(),
+                    false,
+                    false);
             assertTrue(assertThrows(
                             UnusableBackupException.class, () -> Restore.to(restored.config("x", ""), chain, apart))
                     .toString()

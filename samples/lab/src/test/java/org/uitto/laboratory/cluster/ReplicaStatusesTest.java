@@ -11,6 +11,10 @@ import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.FailedEntities;
+import org.uitto.replicated.OldVersions;
+import org.uitto.replicated.ReleaseStatus;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.DiskStatus;
 import org.uitto.role.GroupStatus;
@@ -36,8 +40,21 @@ class ReplicaStatusesTest {
                 List.of(),
                 Optional.empty(),
                 false,
-                Optional.empty());
-        return new ReplicaStatus(group, 9, false, 1, digest);
+                Optional.empty(),
+                ProtocolVersion.FIRST,
+                false);
+        return new ReplicaStatus(
+                group,
+                9,
+                false,
+                1,
+                digest,
+                FailedEntities.NONE,
+                Optional.empty(),
+                OldVersions.UNKNOWN,
+                List.of(),
+                ReleaseStatus.COMPATIBLE,
+                List.of());
     }
 
     @Test

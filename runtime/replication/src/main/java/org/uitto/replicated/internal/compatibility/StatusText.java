@@ -6,6 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.FailedEntities.Failure;
+import org.uitto.replicated.OldVersions;
+import org.uitto.replicated.ReleaseStatus;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 
@@ -68,7 +70,11 @@ public final class StatusText {
                 status.sessionCount(),
                 status.stateDigest(),
                 failed,
-                limit);
+                limit,
+                OldVersions.UNKNOWN,
+                List.of(),
+                ReleaseStatus.COMPATIBLE,
+                List.of());
     }
 
     private static FailedEntities decodeEntities(Matcher found) {

@@ -264,7 +264,8 @@ final class StatusCodec {
                 group.transferTarget(),
                 group.quiescent(),
                 group.trouble(),
-                fields.number(SUPPORTED_VERSION).map(Long::intValue).orElse(group.version()));
+                fields.number(SUPPORTED_VERSION).map(Long::intValue).orElse(group.version()),
+                false);
     }
 
     private static void writeReplica(Output output, ReplicaStatus status) {
@@ -344,7 +345,8 @@ final class StatusCodec {
                 NODE.optional().read(input),
                 input.readBoolean(),
                 Optional.empty(),
-                incarnation.version());
+                incarnation.version(),
+                false);
     }
 
     /** The length and the bytes, in the format of protocol version 1 so that 0.1 clients can read them. */

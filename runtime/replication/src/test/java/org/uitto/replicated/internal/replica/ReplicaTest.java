@@ -21,6 +21,7 @@ import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.MembershipOutcome.Result;
 import org.uitto.replicated.OldVersions;
+import org.uitto.replicated.ReleaseStatus;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.Statuses;
 import org.uitto.replicated.internal.protocol.ProxyInput;
@@ -500,7 +501,18 @@ class ReplicaTest {
         harness.raft.expectMessageClass(GetStatus.class, TIMEOUT).replyTo().tell(group);
 
         assertEquals(
-                new ReplicaStatus(group, 2, false, 1, "", FailedEntities.NONE, Optional.empty(), OldVersions.NONE),
+                new ReplicaStatus(
+                        group,
+                        2,
+                        false,
+                        1,
+                        "",
+                        FailedEntities.NONE,
+                        Optional.empty(),
+                        OldVersions.NONE,
+                        List.of(),
+                        ReleaseStatus.COMPATIBLE,
+                        List.of()),
                 asker.receiveMessage(TIMEOUT));
     }
 }

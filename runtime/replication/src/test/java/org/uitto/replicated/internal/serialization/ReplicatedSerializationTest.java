@@ -37,6 +37,7 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.log.SnapshotInfo;
 import org.uitto.log.StorageId;
 import org.uitto.replicated.FailedEntities;
@@ -155,7 +156,17 @@ class ReplicatedSerializationTest {
     private static ReplicaStatus troubled(String error, boolean isConflict) {
         FailedEntities failed = new FailedEntities(70, List.of(new FailedEntities.Failure("a", "", "e")));
         return new ReplicaStatus(
-                halted(4, 1).group().withTrouble(error, isConflict), 0, false, 0, "", failed, Optional.of("m"));
+                halted(4, 1).group().withTrouble(error, isConflict),
+                0,
+                false,
+                0,
+                "",
+                failed,
+                Optional.of("m"),
+                OldVersions.UNKNOWN,
+                List.of(),
+                ReleaseStatus.COMPATIBLE,
+                List.of());
     }
 
     private static final NodeId N1 = new NodeId("n1");
@@ -187,8 +198,21 @@ class ReplicatedSerializationTest {
                 List.of(peer),
                 Optional.of(N2),
                 true,
-                Optional.empty());
-        return new ReplicaStatus(group, 299, true, 3, "1a2b3c4d");
+                Optional.empty(),
+                ProtocolVersion.FIRST,
+                false);
+        return new ReplicaStatus(
+                group,
+                299,
+                true,
+                3,
+                "1a2b3c4d",
+                FailedEntities.NONE,
+                Optional.empty(),
+                OldVersions.UNKNOWN,
+                List.of(),
+                ReleaseStatus.COMPATIBLE,
+                List.of());
     }
 
     /**
@@ -211,8 +235,9 @@ class ReplicatedSerializationTest {
                 Optional.empty(),
                 false,
                 Optional.of("disk"),
-                version);
-        return new ReplicaStatus(group, 0, false, 0, "");
+                version,
+                false);
+        return ReplicaStatus.of(group, 0);
     }
 
     static Stream<Arguments> messages() {
@@ -541,7 +566,7 @@ class ReplicatedSerializationTest {
     /** Returns the status of a leader whose node and group both have protocol {@code version}. */
     private static ReplicaStatus leading(int version, long incarnation, long configurationIndex) {
         GroupStatus group = leading().group();
-        return new ReplicaStatus(
+        return ReplicaStatus.of(
                 new GroupStatus(
                         group.group(),
                         group.node(),
@@ -558,11 +583,9 @@ class ReplicatedSerializationTest {
                         group.transferTarget(),
                         group.quiescent(),
                         Optional.empty(),
-                        version),
-                1,
-                false,
-                0,
-                "");
+                        version,
+                        false),
+                1);
     }
 
     @Test
@@ -590,8 +613,18 @@ class ReplicatedSerializationTest {
     @Test
     void onlyTheTaggedStatusHasOldVersions() throws KryoSerializationException {
         OldVersions versions = new OldVersions(true, List.of(new OldVersions.Use("Paid", OldVersions.Place.STASH)));
-        ReplicaStatus status =
-                new ReplicaStatus(leading().group(), 0, false, 0, "", FailedEntities.NONE, Optional.empty(), versions);
+        ReplicaStatus status = new ReplicaStatus(
+                leading().group(),
+                0,
+                false,
+                0,
+                "",
+                FailedEntities.NONE,
+                Optional.empty(),
+                versions,
+                List.of(),
+                ReleaseStatus.COMPATIBLE,
+                List.of());
 
         assertEquals(new TaggedStatus(status), read(511, hexOf(new TaggedStatus(status))));
         assertEquals(OldVersions.UNKNOWN, ((ReplicaStatus) read(155, hexOf(status))).oldVersions());
@@ -609,7 +642,8 @@ class ReplicatedSerializationTest {
                 Optional.empty(),
                 OldVersions.NONE,
                 List.of(),
-                new ReleaseStatus(true, 3, true, List.of("first", "second"))));
+                new ReleaseStatus(true, 3, true, List.of("first", "second")),
+                List.of()));
 
         assertEquals(status, read(511, hexOf(status)));
     }
@@ -631,8 +665,24 @@ class ReplicatedSerializationTest {
                         0,
                         "",
                         new FailedEntities(
-                                1, List.of(new FailedEntities.Failure("a\tb\n", "E", "x\r\nFailed entities: 3")))),
-                new ReplicaStatus(healthy, 0, false, 0, "", FailedEntities.NONE, Optional.of("m")))) {
+                                1, List.of(new FailedEntities.Failure("a\tb\n", "E", "x\r\nFailed entities: 3"))),
+                        Optional.empty(),
+                        OldVersions.UNKNOWN,
+                        List.of(),
+                        ReleaseStatus.COMPATIBLE,
+                        List.of()),
+                new ReplicaStatus(
+                        healthy,
+                        0,
+                        false,
+                        0,
+                        "",
+                        FailedEntities.NONE,
+                        Optional.of("m"),
+                        OldVersions.UNKNOWN,
+                        List.of(),
+                        ReleaseStatus.COMPATIBLE,
+                        List.of()))) {
             assertEquals(status, read(155, hexOf(status)));
         }
     }
@@ -640,7 +690,7 @@ class ReplicatedSerializationTest {
     @ParameterizedTest
     @ValueSource(strings = {"x\nMemory limit: m", "x\nFailed entities: 3", "another group of this name is running"})
     void anErrorIsNeverMistakenForOtherDetails(String error) throws KryoSerializationException {
-        ReplicaStatus status = new ReplicaStatus(leading().group().withTrouble(error), 0, false, 0, "");
+        ReplicaStatus status = ReplicaStatus.of(leading().group().withTrouble(error), 0);
 
         ReplicaStatus older = (ReplicaStatus) read(155, hexOf(status));
 

@@ -116,7 +116,8 @@ final class ScaleOperator implements Balancing.Access {
                 Optional.empty(),
                 false,
                 Optional.empty(),
-                ProtocolVersion.PRESENT);
+                ProtocolVersion.PRESENT,
+                false);
     }
 
     @Override

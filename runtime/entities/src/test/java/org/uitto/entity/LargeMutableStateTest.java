@@ -36,8 +36,16 @@ import org.uitto.replicated.Rehearsal;
 class LargeMutableStateTest {
     private static final int SIZE = 400;
 
-    /** An event that wrongly relies on a change by its command handler. */
+    /** An event that wrongly relies on a field of the behavior, which its command handler sets. */
     private static final int NEEDS_MARK = 1_000;
+
+    /** The numbers for which the command handler, or the reply function, wrongly empties the room. */
+    private static final int CLEARED_BY_HANDLER = 1_001;
+
+    private static final int CLEARED_BY_REPLY = 1_002;
+
+    /** The number for which the command handler creates a list that is missing, which changes nothing. */
+    private static final int CREATES_LIST = 1_003;
 
     private static final ActorTestKit KIT =
             ActorTestKit.create(ConfigFactory.parseString("""
@@ -52,10 +60,12 @@ class LargeMutableStateTest {
 
     static final class Room implements KryoSerializable {
         final List<Integer> numbers = new ArrayList<>();
-        boolean isMarked;
+        List<Integer> lazy;
     }
 
     private final class Chat extends EventSourcedBehavior<Post, Integer, Room> {
+        private boolean isMarked;
+
         Chat(String id) {
             super(PersistenceId.of("Room", id));
         }
@@ -69,8 +79,18 @@ class LargeMutableStateTest {
         public CommandHandler<Post, Integer, Room> commandHandler() {
             return (room, post) -> {
                 given.add(room);
-                room.isMarked |= post.numbers().contains(NEEDS_MARK);
-                return Effect().persist(post.numbers()).thenReply(post.replyTo(), after -> after.numbers);
+                isMarked |= post.numbers().contains(NEEDS_MARK);
+                if (post.numbers().contains(CLEARED_BY_HANDLER)) {
+                    room.numbers.subList(1, room.numbers.size()).clear();
+                } else if (post.numbers().contains(CREATES_LIST) && room.lazy == null) {
+                    room.lazy = new ArrayList<>();
+                }
+                return Effect().persist(post.numbers()).thenReply(post.replyTo(), after -> {
+                    if (post.numbers().contains(CLEARED_BY_REPLY)) {
+                        after.numbers.clear();
+                    }
+                    return after.numbers;
+                });
             };
         }
 
@@ -78,7 +98,7 @@ class LargeMutableStateTest {
         public EventHandler<Room, Integer> eventHandler() {
             return (room, number) -> {
                 room.numbers.addAll(Collections.nCopies(room.numbers.isEmpty() ? SIZE : 1, number));
-                if (number < 0 || (number == NEEDS_MARK && !room.isMarked)) {
+                if (number < 0 || (number == NEEDS_MARK && !isMarked)) {
                     throw new IllegalArgumentException("negative");
                 }
                 return room;
@@ -110,6 +130,40 @@ class LargeMutableStateTest {
         }
 
         assertTrue(given.size() < 15, given.size() + " copies");
+    }
+
+    /** Returns a state that is changed in place, with {@code SIZE + 9} numbers. */
+    private Entities largeRoom() {
+        Entities state = leader.emptyState();
+        for (int i = 0; i < 10; i++) {
+            state = post(state, List.of(i)).state();
+        }
+        return state;
+    }
+
+    private int sizeOf(Entities state) {
+        return ((List<?>) post(state, List.of()).reply()).size();
+    }
+
+    @Test
+    void aChangeByTheCommandHandlerRejectsTheCommand() {
+        Entities state = largeRoom();
+
+        var refusal = assertThrows(IllegalStateException.class, () -> post(state, List.of(CLEARED_BY_HANDLER)));
+
+        assertTrue(refusal.getMessage().contains("Room.numbers"), refusal::getMessage);
+        assertEquals(SIZE + 9, sizeOf(state));
+    }
+
+    @Test
+    void aChangeByTheReplyFunctionIsDiscarded() {
+        assertEquals(
+                SIZE + 10, sizeOf(post(largeRoom(), List.of(CLEARED_BY_REPLY)).state()));
+    }
+
+    @Test
+    void aHarmlessChangeByTheCommandHandlerAppliesItsEventOnce() {
+        assertEquals(SIZE + 10, sizeOf(post(largeRoom(), List.of(CREATES_LIST)).state()));
     }
 
     @Test
@@ -167,11 +221,7 @@ class LargeMutableStateTest {
 
     @Test
     void anEventThatCannotBeReplayedFailsOnlyItsEntityInASnapshot() throws KryoSerializationException {
-        Entities state = leader.emptyState();
-        for (int i = 0; i < 10; i++) {
-            state = post(state, List.of(i)).state();
-        }
-        state = post(state, List.of(NEEDS_MARK)).state();
+        Entities state = post(largeRoom(), List.of(NEEDS_MARK)).state();
 
         KryoCodec codec = KryoCodec.get(KIT.system());
         assertEquals(1, ((EntityTable) codec.wake(codec.rest(state))).failedCount());

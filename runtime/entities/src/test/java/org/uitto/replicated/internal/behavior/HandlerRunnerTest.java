@@ -1,6 +1,7 @@
 package org.uitto.replicated.internal.behavior;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -377,7 +378,7 @@ class HandlerRunnerTest {
     }
 
     @Test
-    void anOwnedStateIsMarkedAfterAHandlerHasFailed() {
+    void anOwnedStateIsRestoredAfterACommandHandlerHasFailed() {
         Subject subject = new Subject(Given.OWNED);
 
         assertThrows(
@@ -385,7 +386,9 @@ class HandlerRunnerTest {
                 () -> subject.handle(
                         (effects, cart, replyTo) -> effects.reply(replyTo, cart.items.remove(0) + cart.items.get(2))));
 
-        assertTrue(subject.runner.hasChangesAfter(4));
+        assertFalse(subject.runner.hasChangesAfter(4));
+        var next = subject.handle((effects, cart, replyTo) -> effects.reply(replyTo, cart.items));
+        assertEquals(Cart.filled().items, ((Step.Reply) next.steps().getFirst()).message());
     }
 
     @Test

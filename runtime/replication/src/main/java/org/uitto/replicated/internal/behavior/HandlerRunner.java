@@ -49,7 +49,7 @@ public final class HandlerRunner<Command, Event, State> {
     private @Nullable CommandHandler<Command, Event, State> commandHandler;
     private boolean isApplying;
 
-    /** The number of the last event in the owned state; {@link #UNKNOWN} while a handler runs on it, and after one has failed. */
+    /** The number of the last event in the owned state; {@link #UNKNOWN} while the event handler runs on it, and after that has failed. */
     private long ownedSequenceNr = NOT_OWNED;
 
     /**
@@ -197,18 +197,10 @@ public final class HandlerRunner<Command, Event, State> {
         State state = life.state();
         setSequenceNr(life.sequenceNr());
         isolation.copier.views.update(behavior.getClass(), isolation.emptyState, isolation.declared.state());
-        if (isolation.owns(state)) {
-            ownedSequenceNr = UNKNOWN;
-            Call<Event, State> call = call(state, command, true);
-            ownedSequenceNr = life.sequenceNr();
-            requireNoStaleView(state, call.events);
-            return call;
-        } else if (isolation.isConstant(state)) {
-            Optional<Call<Event, State>> call = isolation.withConstant(state, () -> call(state, command, true));
-            if (call.isPresent()) {
-                requireNoStaleView(state, call.get().events);
-                return call.get();
-            }
+        Optional<Call<Event, State>> unchanged = isolation.withoutCopy(state, () -> call(state, command, true));
+        if (unchanged.isPresent()) {
+            requireNoStaleView(state, unchanged.get().events);
+            return unchanged.get();
         }
         State given = isolation.forCall(state);
         if (given == state) {

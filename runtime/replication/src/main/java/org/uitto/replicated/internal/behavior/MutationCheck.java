@@ -42,7 +42,7 @@ final class MutationCheck<Event, State> {
 
     /** A change by a command handler is harmless only if the events lead to the same state without it. */
     private void requireEventsRepeat(Change change, State state, State changed, Object command, List<Event> events) {
-        State replayed = state;
+        State replayed = isolation.owns(state) ? isolation.forCall(state) : state;
         State live = changed;
         for (Event event : events) {
             replayed = isolation.apply(replayed, event);

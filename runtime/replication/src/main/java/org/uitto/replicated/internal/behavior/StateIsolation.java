@@ -3,6 +3,7 @@ package org.uitto.replicated.internal.behavior;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -28,8 +29,11 @@ final class StateIsolation<Event, State> {
     /** The empty state, until the behavior turns out to create a new one each time. */
     private @Nullable State empty;
 
-    /** The state that handlers may change in place, because nothing else refers to it. */
+    /** The state that the event handler may change in place, because nothing else refers to it. */
     private @Nullable State owned;
+
+    /** The owned state, once other code than the event handler has changed it. That code gets copies from then on. */
+    private final AtomicReference<Object> changedOwned = new AtomicReference<>();
 
     /** An immutable state with long persistent collections, which saves scanning them in its successors. */
     private @Nullable State scanned;
@@ -48,42 +52,48 @@ final class StateIsolation<Event, State> {
         return eventHandler.apply(state, copier.copyOfEvent(event, declared.event()));
     }
 
-    /** Calls {@code code}, which uses the constant empty {@code state}. Empty if that must be repeated with a copy. */
-    <T> Optional<T> withConstant(State state, Supplier<T> code) {
-        return ChangeDetector.unlessChanged(state, declared.state(), declared.changedConstant(), code);
+    /**
+     * Calls {@code code}, which uses {@code state} itself, if that is the owned state or the constant empty one. Reverts any change.
+     *
+     * @return empty if the code must be called with a copy
+     */
+    <T> Optional<T> withoutCopy(State state, Supplier<T> code) {
+        if (owns(state)) {
+            return ChangeDetector.unlessChanged(state, declared.state(), changedOwned, code);
+        }
+        return isConstant(state)
+                ? ChangeDetector.unlessChanged(state, declared.state(), declared.changedConstant(), code)
+                : Optional.empty();
     }
 
     /** Returns the state after {@code event}; empty unless {@code state} is the constant empty state, and needs no copy. */
     Optional<State> applyToConstant(State state, Event event) {
-        return isConstant(state) ? withConstant(state, () -> applyInPlace(state, event)) : Optional.empty();
+        return isConstant(state) ? withoutCopy(state, () -> applyInPlace(state, event)) : Optional.empty();
     }
 
     /** Calls a pure function with a state, which it cannot change. */
     Object compute(State state, Function<State, Object> function) {
-        Optional<Object> result =
-                isConstant(state) ? withConstant(state, () -> function.apply(state)) : Optional.empty();
+        if (declared.state().isImmutable()) {
+            return function.apply(state);
+        }
+        Optional<Object> result = withoutCopy(state, () -> function.apply(state));
         return result.isPresent() ? result.get() : function.apply(forCall(state));
     }
 
     /** Calls a side effect exactly once with a state, which it cannot change. */
     void run(State state, Consumer<State> callback) {
         AtomicBoolean hasRun = new AtomicBoolean();
-        if (isConstant(state)) {
-            var _ = withConstant(state, () -> {
-                hasRun.set(true);
-                callback.accept(state);
-                return true;
-            });
-        }
+        var _ = withoutCopy(state, () -> {
+            hasRun.set(true);
+            callback.accept(state);
+            return true;
+        });
         if (!hasRun.get()) {
             callback.accept(forCall(state));
         }
     }
 
     State forCall(State state) {
-        if (owns(state)) {
-            return state;
-        }
         if (scanned != null && state != null && Immutability.follows(state, scanned)) {
             scanned = state;
             return state;
@@ -161,10 +171,11 @@ final class StateIsolation<Event, State> {
         return current;
     }
 
-    /** Returns a copy of {@code state} that handlers get as it is, like the states that follow from it. */
+    /** Returns a copy of {@code state} that the event handler changes in place, like the states that follow from it. */
     State own(State state) {
         State copy = state == null ? state : copier.copy(state, declared.state());
         owned = copy;
+        changedOwned.set(null);
         return copy;
     }
 

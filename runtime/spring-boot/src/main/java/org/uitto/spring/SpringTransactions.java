@@ -16,7 +16,8 @@ import org.springframework.util.ClassUtils;
 import org.uitto.replicated.internal.part.TransactionScope;
 
 /** Refuses writes and commands while a transaction of Spring is open on their thread, because its rollback would not undo them. */
-final class SpringTransactions implements BeanPostProcessor, TransactionExecutionListener {
+final class SpringTransactions
+        implements BeanPostProcessor, TransactionExecutionListener, TransactionScope.ForeignTransactions {
     private static final boolean HAS_TESTS = ClassUtils.isPresent(
             "org.springframework.test.context.transaction.TestTransaction", SpringTransactions.class.getClassLoader());
 
@@ -36,7 +37,7 @@ final class SpringTransactions implements BeanPostProcessor, TransactionExecutio
     }
 
     SpringTransactions() {
-        TransactionScope.refuseDuring(SpringTransactions::refusal);
+        TransactionScope.refuseDuring(this);
     }
 
     @Override
@@ -54,7 +55,18 @@ final class SpringTransactions implements BeanPostProcessor, TransactionExecutio
         }
     }
 
-    private static Optional<String> refusal() {
+    @Override
+    public void abort(RuntimeException failure) {
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void beforeCommit(boolean isReadOnly) {
+                throw failure;
+            }
+        });
+    }
+
+    @Override
+    public Optional<String> refusal() {
         if (!isOpen() || isOwnedByTest()) {
             return Optional.empty();
         }

@@ -196,7 +196,8 @@ class SpringTransactionsTest {
     }
 
     @Test
-    void anAskOfAReplicatedActorIsRefused() {
+    void anAskAndATellOfAReplicatedActorAreRefused() {
+        assertRefused(() -> Raft.get(system).ref(Add.class, "total").tell(new Add(5, system.ignoreRef())));
         String message = assertThrows(CompletionException.class, () -> service.inTransaction(this::addToTotal))
                 .toString();
 

@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.part;
 
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,9 @@ public final class TransactionScope {
     public interface ForeignTransactions {
         /** Returns the cause and the remedy if one is open on the calling thread. */
         Optional<String> refusal();
+
+        /** Makes the commit of the one that is open on the calling thread throw {@code failure}. */
+        void abort(RuntimeException failure);
     }
 
     private TransactionScope(@Nullable Consumer<RuntimeException> abort) {
@@ -58,6 +62,11 @@ public final class TransactionScope {
                 : transactions
                         .refusal()
                         .map(reason -> "A write or command for " + receiver + " had no effect, because " + reason);
+    }
+
+    /** Makes the open foreign transaction fail with its {@link #foreignRefusal}, for a caller that cannot throw. */
+    public static void abortForeignTransaction(String refusal) {
+        Objects.requireNonNull(foreign).abort(new IllegalStateException(refusal));
     }
 
     /** Throws the {@link #foreignRefusal}, if there is one. */

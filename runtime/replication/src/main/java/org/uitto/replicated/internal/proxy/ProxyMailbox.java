@@ -124,10 +124,10 @@ public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<Mes
                     ReplyHandler.of(command(message), undelivered).failed(new ReplicationException.Rejected(refusal));
                 }
                 return;
+            } else if (refusesForeignTransaction(receiver, message)) {
+                return;
             } else if (!expectsReply(message)) {
                 others.enqueue(receiver, envelope);
-                return;
-            } else if (refusesForeignTransaction(receiver, message)) {
                 return;
             }
             Optional<Call> call =
@@ -155,9 +155,11 @@ public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<Mes
             Optional<String> refusal = TransactionScope.foreignRefusal("a replicated actor");
             if (refusal.isEmpty()
                     || message instanceof ReadOnlyRequest
+                    || message instanceof ProxyInput
                     || Stream.of("entities-", "shared-", "uitto-").anyMatch(group(receiver)::startsWith)) {
                 return false;
             }
+            TransactionScope.abortForeignTransaction(refusal.get()); // The sender of a tell notices nothing else.
             ReplyHandler.of(command(message), undelivered).failed(new ReplicationException.Rejected(refusal.get()));
             return true;
         }

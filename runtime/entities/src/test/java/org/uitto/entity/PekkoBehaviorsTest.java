@@ -149,6 +149,32 @@ class PekkoBehaviorsTest {
         }
     }
 
+    static final class ForgetfulDial extends EventSourcedBehavior<Dial, Integer, Integer> {
+        ForgetfulDial() {
+            super(PersistenceId.ofUniqueId("dial"));
+        }
+
+        @Override
+        public Integer emptyState() {
+            return 0;
+        }
+
+        @Override
+        public org.uitto.replicated.CommandHandler<Dial, Integer, Integer> commandHandler() {
+            return (_, dial) -> Effect().persist(dial.steps());
+        }
+
+        @Override
+        public EventHandler<Integer, Integer> eventHandler() {
+            return Integer::sum;
+        }
+
+        @Override
+        public Recovery recovery() {
+            return Recovery.disabled();
+        }
+    }
+
     /** Stores a parcel as a string, which it splits at commas when it reads it. */
     private static final class Splitter extends EventAdapter<Locker.Event, String> {
         @Override
@@ -268,6 +294,9 @@ class PekkoBehaviorsTest {
             assertRefused(
                     "as an entity with a fixed id",
                     () -> Raft.get(node).start(ReplicatedActor.of("adapted", () -> new AdaptedDial("1"))));
+            assertRefused(
+                    "overrides recovery()",
+                    () -> Raft.get(node).start(ReplicatedActor.of("forgetful", ForgetfulDial::new)));
         }
     }
 
@@ -372,29 +401,7 @@ class PekkoBehaviorsTest {
 
     @Test
     void refusesDisabledRecovery() {
-        assertNotHosted(
-                "Dial uses Recovery.disabled()",
-                _ -> new EventSourcedBehavior<Dial, Integer, Integer>(PersistenceId.ofUniqueId("dial")) {
-                    @Override
-                    public Integer emptyState() {
-                        return 0;
-                    }
-
-                    @Override
-                    public org.uitto.replicated.CommandHandler<Dial, Integer, Integer> commandHandler() {
-                        return (_, dial) -> Effect().persist(dial.steps());
-                    }
-
-                    @Override
-                    public EventHandler<Integer, Integer> eventHandler() {
-                        return Integer::sum;
-                    }
-
-                    @Override
-                    public Recovery recovery() {
-                        return Recovery.disabled();
-                    }
-                });
+        assertNotHosted("Dial uses Recovery.disabled()", _ -> new ForgetfulDial());
     }
 
     @Test

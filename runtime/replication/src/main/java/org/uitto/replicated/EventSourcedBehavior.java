@@ -51,7 +51,7 @@ public abstract class EventSourcedBehavior<Command, Event, State> extends Persis
     }
 
     /** Returns how the entities of this type recover. With other snapshot criteria than the latest, each is rebuilt from its events before its
-     * first command on a leader. An entity type with {@code Recovery.disabled()} is refused. Ignored for a single actor. */
+     * first command on a leader. An entity type with {@code Recovery.disabled()} is refused. A single actor accepts only the default. */
     public Recovery recovery() {
         return Recovery.withSnapshotSelectionCriteria(snapshotSelectionCriteria());
     }

@@ -7,12 +7,14 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.typed.EventAdapter;
 import org.apache.pekko.persistence.typed.NoOpEventAdapter;
 import org.apache.pekko.persistence.typed.SnapshotAdapter;
 import org.apache.pekko.persistence.typed.internal.NoOpSnapshotAdapter;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoCodec;
+import org.uitto.replicated.EventSourcedBehavior;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.PersistentBehavior;
@@ -128,6 +130,13 @@ public final class StoredFormAdapter<Event, State> {
             throw new IllegalArgumentException(
                     behavior.getClass().getName() + " has tags, an event adapter or a snapshot adapter, which a single"
                             + " replicated actor does not support. Start it with ClusterSharding.init, as an entity with a fixed id.");
+        }
+        if (behavior instanceof EventSourcedBehavior<?, ?, ?> ported
+                && !ported.recovery().toClassic().equals(Recovery.create())) {
+            throw new IllegalArgumentException(
+                    behavior.getClass().getName()
+                            + " overrides recovery() or snapshotSelectionCriteria(), but a single replicated actor always recovers its"
+                            + " latest state. Remove the override, or start it with ClusterSharding.init, as an entity with a fixed id.");
         }
         return behavior;
     }

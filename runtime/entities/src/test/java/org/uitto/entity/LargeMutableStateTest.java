@@ -18,6 +18,7 @@ import java.util.Set;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.persistence.typed.PersistenceId;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -60,6 +61,8 @@ class LargeMutableStateTest {
 
     static final class Room implements KryoSerializable {
         final List<Integer> numbers = new ArrayList<>();
+
+        @Nullable
         List<Integer> lazy;
     }
 
@@ -151,7 +154,7 @@ class LargeMutableStateTest {
 
         var refusal = assertThrows(IllegalStateException.class, () -> post(state, List.of(CLEARED_BY_HANDLER)));
 
-        assertTrue(refusal.getMessage().contains("Room.numbers"), refusal::getMessage);
+        assertTrue(refusal.toString().contains("Room.numbers"), refusal::toString);
         assertEquals(SIZE + 9, sizeOf(state));
     }
 

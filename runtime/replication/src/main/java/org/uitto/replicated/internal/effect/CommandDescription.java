@@ -9,7 +9,7 @@ import org.uitto.kryo.KryoCodec;
  *
  * @param classId the explicit Kryo id of the command's class; -1 if it has none
  * @param isSupplied whether the caller has supplied the command's fingerprint
- * @param removed only a leader of Uitto 0.8 uses it and {@code unordered}, to compare the command with one that it has stored
+ * @param removed it and {@code unordered} only serve to compare the command with one that Uitto 0.8 or earlier has stored
  */
 public record CommandDescription(
         long content, long classes, int classId, boolean isSupplied, List<Integer> removed, List<Integer> unordered) {

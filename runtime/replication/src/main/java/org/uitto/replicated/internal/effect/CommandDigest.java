@@ -84,6 +84,8 @@ public final class CommandDigest {
     };
 
     private final KryoCodec codec;
+    private final Set<Integer> removed;
+    private final Set<Integer> unordered;
     private final Set<Integer> foundRemoved = new TreeSet<>();
     private final Set<Integer> foundUnordered = new TreeSet<>();
     private final Family family;
@@ -92,12 +94,28 @@ public final class CommandDigest {
     /** The depths of the objects that enclose the current one, to detect cycles. */
     private final IdentityHashMap<Object, Integer> enclosing = new IdentityHashMap<>(4);
 
+    private final boolean countsEmpty;
     private boolean hasAbsentOptional;
     private boolean isAmbiguous;
     private final long content;
 
     public CommandDigest(KryoCodec codec, Object command) {
+        this(codec, command, Set.of(), Set.of(), false);
+    }
+
+    /**
+     * Digests {@code command} to compare it with one that an earlier release has stored.
+     *
+     * @param removed the places whose values do not count
+     * @param unordered the places where the order of elements does not count
+     * @param countsEmpty whether an empty {@code Optional} differs from null. It does not in a stored digest
+     */
+    public CommandDigest(
+            KryoCodec codec, Object command, Set<Integer> removed, Set<Integer> unordered, boolean countsEmpty) {
+        this.countsEmpty = countsEmpty;
         this.codec = codec;
+        this.removed = removed;
+        this.unordered = unordered;
         this.family = FAMILIES.get(command.getClass());
         this.content = digest(command, 0, false, true);
     }
@@ -180,7 +198,9 @@ public final class CommandDigest {
     private long ofItems(
             Object container, CollectionContents contents, long place, boolean isDeclaredOrdered, boolean isLoose) {
         boolean isSet = container instanceof Set || contents.isHashed();
-        boolean hasOrder = contents.isOrdered() && (isDeclaredOrdered || (!contents.isMap() && (!isSet || isLoose)));
+        boolean hasOrder = contents.isOrdered()
+                && (isDeclaredOrdered || (!contents.isMap() && (!isSet || isLoose)))
+                && !unordered.contains(Long.hashCode(place));
         long inner = combine(place, 1);
         long sum = 0;
         int count = 0;
@@ -224,7 +244,7 @@ public final class CommandDigest {
             }
             Object part = property.field.read(value);
             long place = combine(identity, property.name);
-            if (!isAbsent(part, property)) {
+            if (!isAbsent(part, property) && !isRemoved(identity, property)) {
                 boolean isLoose = property.field.type().isAssignableFrom(Collection.class);
                 sum += combine(place, digest(part, place, property.isDeclaredOrdered, isLoose));
             }
@@ -245,7 +265,11 @@ public final class CommandDigest {
                 .anyMatch(empty -> part == null ? property.field.type().isInstance(empty) : empty.equals(part));
         hasAbsentOptional |= isEmpty;
         isAmbiguous |= isEmpty && !Objects.equals(part, RecordField.absent(property.field.type()));
-        return part == null || isIgnored(part) || isEmpty;
+        return part == null || isIgnored(part) || (isEmpty && !countsEmpty);
+    }
+
+    private boolean isRemoved(long identity, Property property) {
+        return !removed.isEmpty() && removed.contains(Long.hashCode(combine(identity, ofText(property.field.name()))));
     }
 
     @SuppressWarnings("JavaUtilDate")

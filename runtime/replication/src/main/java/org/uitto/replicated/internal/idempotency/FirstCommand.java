@@ -2,6 +2,8 @@ package org.uitto.replicated.internal.idempotency;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.internal.StructuralChecksum;
@@ -13,8 +15,14 @@ import org.uitto.replicated.internal.effect.KeyedCommand;
  * The hashes that a key keeps of its first command, to tell a repeat from a different command; see {@code docs/internals/mechanisms/idempotency.md}.
  *
  * @param digest null if only the fingerprint is known, as in protocol version 4
+ * @param stored null unless an earlier release has stored the command itself
  */
-record FirstCommand(long fingerprint, @Nullable Digest digest) {
+record FirstCommand(
+        long fingerprint, @Nullable Digest digest, @Nullable StoredCommand stored) {
+    FirstCommand(long fingerprint, @Nullable Digest digest) {
+        this(fingerprint, digest, null);
+    }
+
     /** Remains after an erasure. Every release takes it for the checksum of a different command. */
     static final FirstCommand ERASED = new FirstCommand(0, null);
 
@@ -22,7 +30,11 @@ record FirstCommand(long fingerprint, @Nullable Digest digest) {
     private static final int AMBIGUOUS = 0;
 
     /** The stored part of a {@link CommandDescription}, and whether its command {@linkplain CommandDigest#isAmbiguous is ambiguous}. */
-    record Digest(long content, long classes, int classId, boolean isSupplied, boolean isAmbiguous) {}
+    record Digest(long content, long classes, int classId, boolean isSupplied, boolean isAmbiguous) {
+        boolean hasOtherClassId(CommandDescription other) {
+            return classId != other.classId() && classId >= 0 && other.classId() >= 0;
+        }
+    }
 
     /** The result of a comparison. */
     enum Match {
@@ -81,8 +93,15 @@ record FirstCommand(long fingerprint, @Nullable Digest digest) {
 
     /** @param salt the one that this has */
     Match compare(KryoCodec codec, KeyedCommand repeat, Salt salt) {
-        Digest first = digest;
         CommandDescription second = descriptionOf(codec, repeat);
+        Match match = compareHashes(codec, repeat, second, salt);
+        return match != Match.SAME && stored != null && stored.isRepeatedBy(codec, digest, repeat.message(), second)
+                ? Match.SAME
+                : match;
+    }
+
+    private Match compareHashes(KryoCodec codec, KeyedCommand repeat, @Nullable CommandDescription second, Salt salt) {
+        Digest first = digest;
         boolean hasSameFingerprint = fingerprint == salt.apply(repeat.fingerprint());
         if (first == null || second == null) {
             return hasSameFingerprint
@@ -98,8 +117,7 @@ record FirstCommand(long fingerprint, @Nullable Digest digest) {
         if (first.isSupplied || second.isSupplied()) {
             return hasSameContent ? Match.SAME : Match.INCOMPARABLE;
         } else if (!hasSameContent) {
-            boolean hasOtherId = first.classId != second.classId() && first.classId >= 0 && second.classId() >= 0;
-            return hasSameClasses || hasOtherId ? Match.DIFFERENT : Match.UNRECOGNIZED;
+            return hasSameClasses || first.hasOtherClassId(second) ? Match.DIFFERENT : Match.UNRECOGNIZED;
         } else if (hasSameClasses && hasSameFingerprint) {
             return Match.SAME;
         }
@@ -133,24 +151,26 @@ record FirstCommand(long fingerprint, @Nullable Digest digest) {
 
     static FirstCommand read(long fingerprint, Input input) {
         Digest digest = null;
+        List<Integer> removed = List.of();
+        List<Integer> unordered = List.of();
         if (input.readBoolean()) {
-            digest = new Digest(
-                    input.readLong(),
-                    input.readLong(),
-                    input.readVarInt(false),
-                    input.readBoolean(),
-                    readAmbiguity(input));
-            input.skip(Integer.BYTES * input.readVarInt(true));
+            long content = input.readLong();
+            long classes = input.readLong();
+            int classId = input.readVarInt(false);
+            boolean isSupplied = input.readBoolean();
+            removed = readPlaces(input);
+            unordered = readPlaces(input);
+            digest = new Digest(content, classes, classId, isSupplied, removed.contains(AMBIGUOUS));
         }
-        input.skip(input.readVarInt(true) + 1);
-        return new FirstCommand(fingerprint, digest);
+        byte[] bytes = input.readBytes(input.readVarInt(true));
+        boolean hasCallersClasses = input.readBoolean();
+        return new FirstCommand(
+                fingerprint,
+                digest,
+                bytes.length == 0 ? null : new StoredCommand(bytes, removed, unordered, hasCallersClasses));
     }
 
-    private static boolean readAmbiguity(Input input) {
-        boolean isAmbiguous = false;
-        for (int left = input.readVarInt(true); left > 0; left--) {
-            isAmbiguous |= input.readInt() == AMBIGUOUS;
-        }
-        return isAmbiguous;
+    private static List<Integer> readPlaces(Input input) {
+        return IntStream.of(input.readInts(input.readVarInt(true))).boxed().toList();
     }
 }

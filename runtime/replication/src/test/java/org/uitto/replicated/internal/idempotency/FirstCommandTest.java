@@ -6,6 +6,8 @@ import static org.uitto.replicated.internal.idempotency.FirstCommand.Match.INCOM
 import static org.uitto.replicated.internal.idempotency.FirstCommand.Match.SAME;
 import static org.uitto.replicated.internal.idempotency.FirstCommand.Match.UNRECOGNIZED;
 
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -39,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.uitto.kryo.Formerly;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.Removed;
+import org.uitto.kryo.StoredValue;
 import org.uitto.kryo.internal.StructuralChecksum;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.codec.ValueCodec;
@@ -490,6 +493,50 @@ class FirstCommandTest {
                 UNRECOGNIZED,
                 new Old.Rename("Ann Lee", 30, List.of(), Map.of()),
                 new New.SetName("Ann", "Lee", 30, List.of(), Map.of()));
+    }
+
+    /** Compares {@code repeat} with the row that Uitto 0.5 to 0.8 have written for {@code old}, which contains the command. */
+    private static Match compareWithStored(Object old, Object repeat) throws Exception {
+        KeyedCommand first = described(old);
+        CommandDescription description = CommandDescription.of(OLD.kryo, old, false);
+        Output row = new Output(64, -1);
+        row.writeBoolean(true);
+        row.writeLong(description.content());
+        row.writeLong(description.classes());
+        row.writeVarInt(description.classId(), false);
+        row.writeBoolean(false);
+        for (List<Integer> places : List.of(description.removed(), description.unordered())) {
+            row.writeVarInt(places.size(), true);
+            places.forEach(row::writeInt);
+        }
+        byte[] command = StoredValue.of(OLD.kryo.rest(old)).toBytes();
+        row.writeVarInt(command.length, true);
+        row.writeBytes(command);
+        row.writeBoolean(true);
+        return FirstCommand.read(first.fingerprint(), new Input(row.toBytes()))
+                .compare(NEW.kryo, callerOf(repeat).send(described(repeat), NEW), Salt.NONE);
+    }
+
+    @Test
+    void aKeyThatHasStoredItsCommandRecognizesARepeatAfterAnyClassChange() throws Exception {
+        assertEquals(SAME, compareWithStored(new Old.Pay(100, 3), new New.Pay(100)));
+        assertEquals(SAME, compareWithStored(new Old.Tip(100), new New.Tip(100, 0, "EUR")));
+        assertEquals(SAME, compareWithStored(new Old.Sent(5), new New.Sent(5)));
+        assertEquals(SAME, compareWithStored(new Old.Offer(5), new New.Offer(0, 5)));
+        assertEquals(
+                SAME,
+                compareWithStored(
+                        new Old.Rename("Ann Lee", 30, List.of("a", "b"), linked("x", "y")),
+                        new New.SetName("Ann", "Lee", 30, List.of("a", "b"), linked("y", "x"))));
+    }
+
+    @Test
+    void aKeyThatHasStoredItsCommandRefusesAnotherOne() throws Exception {
+        assertEquals(UNRECOGNIZED, compareWithStored(new Old.Pay(100, 3), new New.Pay(101)));
+        assertEquals(UNRECOGNIZED, compareWithStored(new Old.Offer(5), new New.Offer(5, 0)));
+        assertEquals(DIFFERENT, compareWithStored(new Old.Pay(100, 3), new New.Refund(100, 3)));
+        // The leader skips the field in which they differ.
+        assertEquals(DIFFERENT, compareWithStored(new Old.Pay(100, 3), new Old.Pay(100, 4)));
     }
 
     @Test

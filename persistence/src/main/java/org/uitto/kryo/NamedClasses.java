@@ -23,7 +23,7 @@ import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
 
 /**
- * The classes that are identified {@linkplain ClassNames by name}: those that implement {@link KryoSerializable} without having an id,
+ * The classes that are identified {@linkplain ClassNames by name}: tables and those that implement {@link KryoSerializable}, without having an id,
  * and those that they {@linkplain DeclaredClasses declare}. All are found together when the first is needed, so input can only select
  * among them. A class that no class loader lists is added when this process first uses it. Thread-safe.
  */
@@ -82,7 +82,7 @@ final class NamedClasses implements RegistrationTable.Names {
         this.configured = new ArrayList<>(withoutId);
         formerIds.forEach(former -> configured.add(former.type()));
         explicit.all().stream()
-                .filter(each -> hasDefaultSerializer(each) && KryoSerializable.class.isAssignableFrom(each.type()))
+                .filter(each -> hasDefaultSerializer(each) && isMarked(each.type()))
                 .forEach(each -> configured.add(each.type()));
         if (!DeclaredClasses.by(configured, explicit, false).isEmpty()) {
             search();
@@ -117,7 +117,7 @@ final class NamedClasses implements RegistrationTable.Names {
     @Override
     public @Nullable RegisteredType of(Class<?> type) {
         RegisteredType registered = known.byClass.get(type);
-        if (registered != null || !KryoSerializable.class.isAssignableFrom(type)) {
+        if (registered != null || !isMarked(type)) {
             return registered;
         } else if (!tried.contains(type)) {
             declare(type);
@@ -149,6 +149,7 @@ final class NamedClasses implements RegistrationTable.Names {
     private synchronized void search(@Nullable ClassLoader classes) {
         if (classes != null && searched.add(classes)) {
             List<Class<?>> roots = new ArrayList<>(ClassPathIndex.subtypesOf(KryoSerializable.class, classes));
+            roots.addAll(ClassPathIndex.tablesOf(classes));
             roots.addAll(configured);
             add(roots);
         }
@@ -178,10 +179,14 @@ final class NamedClasses implements RegistrationTable.Names {
         });
     }
 
-    /** Returns the classes that implement {@link KryoSerializable} within the same top-level class as {@code type}. */
+    private static boolean isMarked(Class<?> type) {
+        return KryoSerializable.class.isAssignableFrom(type) || ClassPathIndex.isTable(type);
+    }
+
+    /** Returns the serializable classes within the same top-level class as {@code type}. */
     private static List<Class<?>> serializableNestMatesOf(Class<?> type) {
         return List.of(type.getNestHost().getNestMembers()).stream()
-                .filter(KryoSerializable.class::isAssignableFrom)
+                .filter(NamedClasses::isMarked)
                 .toList();
     }
 

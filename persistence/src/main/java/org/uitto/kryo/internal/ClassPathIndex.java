@@ -43,6 +43,11 @@ public final class ClassPathIndex {
                     + "|rocksdb|scalatest|slf4j|springframework|apache/(?:catalina|commons|coyote|hc|http|logging|pekko|tomcat))"
                     + "|tools/jackson)/");
 
+    /** The annotation that makes a class serializable. It belongs to a later module. */
+    private static final String TABLE = "org.uitto.entity.Table";
+
+    private static final String TABLE_DESCRIPTOR = "L" + TABLE.replace('.', '/') + ";";
+
     private static final Map<ClassLoader, ClassPathIndex> BY_LOADER = new WeakHashMap<>();
 
     private final Map<String, List<String>> directSubtypes = new HashMap<>();
@@ -90,9 +95,27 @@ public final class ClassPathIndex {
 
     /** Loads, without initializing them, the direct and indirect subtypes of {@code base} that {@code loader} can list. */
     public static List<Class<?>> subtypesOf(Class<?> base, ClassLoader loader) {
+        List<Class<?>> found = load(base.getName(), loader);
+        found.removeIf(type -> !base.isAssignableFrom(type));
+        return found;
+    }
+
+    /** Like {@link #subtypesOf}, for the classes that are annotated as tables. */
+    public static List<Class<?>> tablesOf(ClassLoader loader) {
+        return load(TABLE, loader).stream().filter(ClassPathIndex::isTable).toList();
+    }
+
+    /** Returns whether a class is annotated as a table. */
+    public static boolean isTable(Class<?> type) {
+        return !ClassModel.isJdk(type)
+                && Stream.of(type.getDeclaredAnnotations())
+                        .anyMatch(each -> each.annotationType().getName().equals(TABLE));
+    }
+
+    private static List<Class<?>> load(String base, ClassLoader loader) {
         List<ClassPathIndex> indexes = indexesOf(loader);
         Set<String> names = new LinkedHashSet<>();
-        for (Deque<String> next = new ArrayDeque<>(List.of(base.getName())); !next.isEmpty(); ) {
+        for (Deque<String> next = new ArrayDeque<>(List.of(base)); !next.isEmpty(); ) {
             String name = next.remove();
             indexes.stream()
                     .flatMap(index -> index.directSubtypes.getOrDefault(name, List.of()).stream())
@@ -107,7 +130,6 @@ public final class ClassPathIndex {
                 // It needs an absent library, so no value has this class.
             }
         }
-        found.removeIf(type -> !base.isAssignableFrom(type));
         return found;
     }
 
@@ -208,8 +230,14 @@ public final class ClassPathIndex {
         try {
             var file = ClassFiles.PARSER.parse(content);
             String name = ClassFiles.binaryName(file.thisClass());
-            Stream.concat(file.superclass().stream(), file.interfaces().stream())
-                    .map(ClassFiles::binaryName)
+            Stream<String> supertypes = Stream.concat(file.superclass().stream(), file.interfaces().stream())
+                    .map(ClassFiles::binaryName);
+            Stream<String> asTable =
+                    file.findAttribute(java.lang.classfile.Attributes.runtimeVisibleAnnotations()).stream()
+                            .flatMap(all -> all.annotations().stream())
+                            .filter(each -> each.className().equalsString(TABLE_DESCRIPTOR))
+                            .map(_ -> TABLE);
+            Stream.concat(supertypes, asTable)
                     .filter(supertype -> !supertype.startsWith("java."))
                     .forEach(supertype -> directSubtypes
                             .computeIfAbsent(supertype, _ -> new ArrayList<>())

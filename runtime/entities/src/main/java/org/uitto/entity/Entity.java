@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -20,6 +21,7 @@ import org.uitto.entity.internal.host.EntityHost;
 import org.uitto.entity.internal.host.EntityHostParameters;
 import org.uitto.entity.internal.host.EntityInspector;
 import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.table.Reference;
 import org.uitto.entity.internal.view.ViewKeys;
 import org.uitto.replicated.ReplicatedBehavior;
 
@@ -208,7 +210,10 @@ public final class Entity<Command, E> {
                     .anyMatch(each -> each.name().equals(added.name()) && each.version() == added.version())) {
                 throw new IllegalArgumentException(
                         "The constraints already include " + added + ". Give one of the two another name.");
-            } else if (all.size() == MAX_CONSTRAINTS) {
+            } else if (Stream.concat(all.stream(), Stream.of(added))
+                            .filter(each -> !Reference.isConstraintName(each.name()))
+                            .count()
+                    > MAX_CONSTRAINTS) {
                 throw new IllegalArgumentException("Entity type " + typeKey.name() + " cannot have more than "
                         + MAX_CONSTRAINTS + " unique constraints.");
             }

@@ -4,6 +4,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A unique constraint: no two entities of a type may have the same key. Pass it to {@link Entity#withUnique}, and find the owner of a key
@@ -51,6 +52,16 @@ public final class Unique<State> {
                     "The version of unique constraint " + name + " must be at least 1, but is " + version);
         }
         return new Unique<>(typeKey, name, version, function);
+    }
+
+    /**
+     * Returns the constraint that stands for a reference of a table. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public static Unique<?> withoutKeys(EntityTypeKey<?> typeKey, String name) {
+        return new Unique<>(typeKey, name, 1, _ -> Optional.empty());
     }
 
     /** Returns the type of its entities. */

@@ -13,6 +13,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
+import org.uitto.entity.Field;
 import org.uitto.entity.Key;
 import org.uitto.entity.Unique;
 import org.uitto.entity.View;
@@ -97,6 +100,27 @@ public final class BlockingRecords<T> {
         return call(true, own -> own.delete(id));
     }
 
+    /** Reads the records whose indexed field has a value; see {@link Records#listBy}. */
+    public Map<String, T> listBy(Field<T> field, @Nullable Object value) {
+        return call(false, own -> own.listBy(field, value));
+    }
+
+    /** Reads the record that has the unique key of a field; see {@link Records#findBy}. */
+    public Optional<T> findBy(Field<T> field, @Nullable Object value, @Nullable Object... others) {
+        return call(false, own -> own.findBy(field, value, others));
+    }
+
+    /** Like {@link #findBy}, but returns the record with its id. */
+    public Optional<Map.Entry<String, T>> findEntryBy(
+            Field<T> field, @Nullable Object value, @Nullable Object... others) {
+        return call(false, own -> own.findEntryBy(field, value, others));
+    }
+
+    /** Returns the query of a table's index; see {@link Records#query(Field)}. */
+    public ViewQuery<Done> query(Field<T> field) {
+        return records.query(field);
+    }
+
     /** Returns the query of a view of these records, to run with {@link #list} or {@link #await}. */
     public <Value> ViewQuery<Value> query(View<T, Value> view) {
         return records.query(view);
@@ -108,8 +132,16 @@ public final class BlockingRecords<T> {
         return call(true, own -> own.<R>run(_ -> request.apply(own.options.timeout())));
     }
 
-    /** Runs the callbacks of a call on this thread. It has a deadline of its own, because the actor system may terminate. */
     private <R> R call(boolean isWrite, Function<Records<T>, CompletionStage<R>> method) {
+        return call(isWrite, false, method);
+    }
+
+    /**
+     * Runs the callbacks of a call on this thread. It has a deadline of its own, because the actor system may terminate.
+     *
+     * @param isLong whether the timeout starts again after each callback
+     */
+    private <R> R call(boolean isWrite, boolean isLong, Function<Records<T>, CompletionStage<R>> method) {
         BlockingQueue<Runnable> callbacks = new LinkedBlockingQueue<>();
         long endNanos = System.nanoTime() + records.options.timeout().toNanos();
         CompletableFuture<R> result = method.apply(records.on(callbacks::add)).toCompletableFuture();
@@ -121,6 +153,8 @@ public final class BlockingRecords<T> {
                             .withCaller();
                 }
                 next.run();
+                endNanos =
+                        isLong ? System.nanoTime() + records.options.timeout().toNanos() : endNanos;
             }
             return result.join();
         } catch (InterruptedException _) {

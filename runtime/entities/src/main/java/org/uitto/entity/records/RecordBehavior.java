@@ -32,7 +32,7 @@ import org.uitto.replicated.EventSourcedBehavior;
 import org.uitto.replicated.KeepEvents;
 
 /**
- * An entity whose state is one record, for use through {@link Records}. A subclass only names the record class, so that Uitto can check it:
+ * An entity whose state is one record, for use through {@link Records}. A {@link org.uitto.entity.Table} needs none. A subclass only names the record class, so that Uitto can check it:
  *
  * <pre>{@code
  * static final EntityTypeKey<RecordCommand<User>> KEY = RecordBehavior.typeKey("User");
@@ -48,7 +48,7 @@ import org.uitto.replicated.KeepEvents;
 public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordCommand<T>, RecordBehavior.Changed<T>, T>
         implements Deletable<T> {
     private final ActorSystem<?> system;
-    private final Class<?> recordClass;
+    final Class<?> recordClass;
 
     /**
      * The event of each change.
@@ -83,6 +83,12 @@ public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordComma
         }
         this.system = system;
         this.recordClass = argument;
+    }
+
+    RecordBehavior(EntityContext<RecordCommand<T>> context, Class<T> recordClass) {
+        super(PersistenceId.ofUniqueId(context.getEntityTypeKey().persistenceIdOf(context.getEntityId())));
+        this.system = context.getSystem();
+        this.recordClass = recordClass;
     }
 
     /** Returns the key of a type of records; see {@link EntityTypeKey} for the name. */

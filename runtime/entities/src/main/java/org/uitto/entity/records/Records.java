@@ -16,13 +16,16 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityRef;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.Field;
 import org.uitto.entity.Key;
 import org.uitto.entity.Unique;
 import org.uitto.entity.View;
 import org.uitto.entity.ViewQuery;
+import org.uitto.entity.internal.table.FieldRef;
 import org.uitto.entity.records.RecordCall.Options;
 import org.uitto.entity.records.RecordCommand.Create;
 import org.uitto.entity.records.RecordCommand.Delete;
@@ -30,7 +33,7 @@ import org.uitto.replicated.InvalidArgumentException;
 import org.uitto.replicated.ReplicationException;
 
 /**
- * Creates, reads, updates and deletes the records of a {@link RecordBehavior}, on any node or client. Each call is linearizable for each record.
+ * Creates, reads, updates and deletes the records of a {@link org.uitto.entity.Table} or a {@link RecordBehavior}, on any node or client. Each call is linearizable for each record.
  * Thread-safe. Share one instance and its copies: they queue the updates of a record, which would otherwise conflict.
  *
  * <p>A call fails with a {@link ReplicationException}, which is {@link ReplicationException.UnknownOutcome} after its timeout. An id has 1 to 1,000
@@ -75,6 +78,15 @@ public final class Records<T> {
                 typeKey,
                 new Options(timeout, callbacks, Optional.empty(), Optional.empty()),
                 new ConcurrentHashMap<>());
+    }
+
+    /**
+     * Like {@link #of(ActorSystem, EntityTypeKey)}, for a table.
+     *
+     * @throws IllegalArgumentException if the class is no table
+     */
+    public static <T> Records<T> of(ActorSystem<?> system, Class<T> table) {
+        return of(system, Tables.keyOf(table));
     }
 
     /** Returns the form whose methods wait for their results. */
@@ -214,6 +226,43 @@ public final class Records<T> {
     public CompletionStage<Boolean> delete(String id) {
         requireNoTransaction();
         return run(call -> call.ask(refFor(id), "delete", 0, Delete::new));
+    }
+
+    /**
+     * Returns the query of a table's index, in the order of its fields.
+     *
+     * @param field such as {@code Pet::name}
+     * @throws InvalidArgumentException for a lambda, or a field without an index
+     */
+    public ViewQuery<Done> query(Field<T> field) {
+        return query(FieldRef.resolve(field).view());
+    }
+
+    /**
+     * Like {@link #list}, for the records whose indexed field has a value, or contains it. Null selects the empty fields.
+     *
+     * @throws InvalidArgumentException as {@link #query(Field)} does, or if the field has another type than the value
+     */
+    public CompletionStage<Map<String, T>> listBy(Field<T> field, @Nullable Object value) {
+        return list(query(field).prefix(FieldRef.resolve(field).prefixOf(value)));
+    }
+
+    /**
+     * Like {@link #find}, for the unique key that starts with a table's field.
+     *
+     * @param others the values of its further fields
+     * @throws InvalidArgumentException if there is no such key, or the values do not fit its fields
+     */
+    public CompletionStage<Optional<T>> findBy(Field<T> field, @Nullable Object value, @Nullable Object... others) {
+        FieldRef<T> first = FieldRef.resolve(field);
+        return find(first.unique(), first.keyOf(value, others));
+    }
+
+    /** Like {@link #findBy}, but returns the record with its id. */
+    public CompletionStage<Optional<Map.Entry<String, T>>> findEntryBy(
+            Field<T> field, @Nullable Object value, @Nullable Object... others) {
+        FieldRef<T> first = FieldRef.resolve(field);
+        return findEntry(first.unique(), first.keyOf(value, others));
     }
 
     /** Returns {@link ClusterSharding#query} for a view of these records. */

@@ -6,17 +6,22 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.annotation.DoNotInherit;
+import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityRef;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.Field;
 import org.uitto.entity.Key;
 import org.uitto.entity.Unique;
 import org.uitto.entity.View;
 import org.uitto.entity.ViewPage;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.ViewRow;
+import org.uitto.entity.internal.table.FieldRef;
 import org.uitto.entity.records.RecordCommand;
+import org.uitto.entity.records.Tables;
 
 /**
  * The reads and writes of a {@link Procedure}, or of one attempt of {@link Transactions#run}. In the latter, each read
@@ -130,6 +135,64 @@ public interface Transaction extends Writes {
     /** Stores a record, whether or not the id has one. */
     <T> void put(EntityTypeKey<RecordCommand<T>> type, String id, T value);
 
-    /** Deletes a record, and returns whether it existed. */
+    /** Deletes a record, and returns whether it existed. For a table, it applies the {@code onDelete} of each reference, whose writes count towards {@link #MAX_STEPS}. */
     <T> boolean delete(EntityTypeKey<RecordCommand<T>> type, String id);
+
+    /** Like {@link #get(EntityTypeKey, String)}, for a table. */
+    default <T> Optional<T> get(Class<T> table, String id) {
+        return get(Tables.keyOf(table), id);
+    }
+
+    /** Like {@link #all(EntityTypeKey)}, for a table. */
+    default <T> Map<String, T> all(Class<T> table) {
+        return all(Tables.keyOf(table));
+    }
+
+    /** Like {@link #stream(EntityTypeKey)}, for a table. */
+    default <T> Stream<Map.Entry<String, T>> stream(Class<T> table) {
+        return stream(Tables.keyOf(table));
+    }
+
+    /** Like {@link #stream(EntityTypeKey, ViewQuery)}, for a table. */
+    default <T> Stream<Map.Entry<String, T>> stream(Class<T> table, ViewQuery<?> query) {
+        return stream(Tables.keyOf(table), query);
+    }
+
+    /** Like {@link #update(EntityTypeKey, String, UnaryOperator)}, for a table. */
+    default <T> Optional<T> update(Class<T> table, String id, UnaryOperator<T> change) {
+        return update(Tables.keyOf(table), id, change);
+    }
+
+    /** Like {@link #put(EntityTypeKey, String, Object)}, for a table. */
+    default <T> void put(Class<T> table, String id, T value) {
+        put(Tables.keyOf(table), id, value);
+    }
+
+    /** Like {@link #delete(EntityTypeKey, String)}, for a table. */
+    default <T> boolean delete(Class<T> table, String id) {
+        return delete(Tables.keyOf(table), id);
+    }
+
+    /** Like {@link #query(View)}, for the index of a table's field, such as {@code Pet::name}. */
+    default <T> ViewQuery<Done> query(Field<T> field) {
+        return query(FieldRef.resolve(field).view());
+    }
+
+    /** Like {@link #list(ViewQuery)}, for the records whose indexed field has a value, or contains it. */
+    default <T> Map<String, T> listBy(Field<T> field, @Nullable Object value) {
+        return list(query(field).prefix(FieldRef.resolve(field).prefixOf(value)));
+    }
+
+    /** Like {@link #find}, for the unique key that starts with a table's field. {@code others} are the values of its further fields. */
+    default <T> Optional<T> findBy(Field<T> field, @Nullable Object value, @Nullable Object... others) {
+        FieldRef<T> first = FieldRef.resolve(field);
+        return find(first.unique(), first.keyOf(value, others));
+    }
+
+    /** Like {@link #findBy}, but returns the record with its id. */
+    default <T> Optional<Map.Entry<String, T>> findEntryBy(
+            Field<T> field, @Nullable Object value, @Nullable Object... others) {
+        FieldRef<T> first = FieldRef.resolve(field);
+        return findEntry(first.unique(), first.keyOf(value, others));
+    }
 }

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.entity.Entity;
+import org.uitto.entity.records.Tables;
 import org.uitto.testkit.Faults;
 import org.uitto.testkit.ReplicatedTestKit;
 import org.uitto.testkit.Story;
@@ -58,6 +59,11 @@ public final class EntityTestKit {
     /** Creates a kit for these types, with no faults and the seeds 1 to 20. */
     public static EntityTestKit of(Entity<?, ?>... entities) {
         return in(_ -> List.of(entities));
+    }
+
+    /** Like {@link #of}, for tables. To add other types, pass them to {@link #in} with {@link Tables#entities}. */
+    public static EntityTestKit ofTables(Class<?>... tables) {
+        return in(system -> Tables.entities(system, tables));
     }
 
     /** Like {@link #of}, for behaviors that need their actor system. */

@@ -15,6 +15,7 @@ import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.machine.StateClassProvider;
 
 /**
  * Handles the commands of records without activating them. A record is <em>plain</em> if its subclass of {@link
@@ -30,8 +31,9 @@ public final class PlainRecords<Command> {
         @Override
         protected Boolean computeValue(Class<?> type) {
             return type.getSuperclass() == RecordBehavior.class
-                    && type.getInterfaces().length == 0
-                    && Arrays.stream(type.getDeclaredMethods()).allMatch(Method::isSynthetic);
+                    && (StateClassProvider.class.isAssignableFrom(type)
+                            || (type.getInterfaces().length == 0
+                                    && Arrays.stream(type.getDeclaredMethods()).allMatch(Method::isSynthetic)));
         }
     };
 
@@ -48,7 +50,7 @@ public final class PlainRecords<Command> {
         this.active = active;
     }
 
-    /** Returns whether a class of behaviors extends {@link RecordBehavior}, and has no methods or interfaces. */
+    /** Returns whether a class of behaviors extends {@link RecordBehavior}, and has no methods or interfaces, or is a table's. */
     public static boolean isPlain(Class<?> behavior) {
         return IS_PLAIN.get(behavior);
     }

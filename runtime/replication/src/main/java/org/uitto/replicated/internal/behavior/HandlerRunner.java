@@ -25,6 +25,7 @@ import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect.Send;
 import org.uitto.replicated.internal.effect.Step;
+import org.uitto.replicated.internal.machine.StateClassProvider;
 import org.uitto.replicated.state.DurableStateBehavior;
 
 /**
@@ -492,7 +493,9 @@ public final class HandlerRunner<Command, Event, State> {
 
     /** Returns the declared class of the state, or {@code Object} if the behavior's class does not name one. */
     public Class<?> stateClass() {
-        return BehaviorSerializabilityCheck.stateClass(behavior.getClass());
+        return behavior instanceof StateClassProvider provider
+                ? provider.declaredStateClass()
+                : BehaviorSerializabilityCheck.stateClass(behavior.getClass());
     }
 
     /** See {@link PersistentBehavior#stashCapacity()}. */

@@ -1,0 +1,25 @@
+package org.uitto.entity;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Declares a Java record or a Scala case class as a table, which makes it serializable. Its fields may have
+ * {@link Indexed}, {@link UniqueKey} and {@link References}. Pass the class to {@code Tables.init} and
+ * {@code Records.of}; see {@code docs/reference/tables.md}.
+ *
+ * {@snippet :
+ * @Table
+ * record Pet(@Indexed String name, @References(to = Owner.class, onDelete = CASCADE) String ownerId) {}
+ * }
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.TYPE)
+public @interface Table {
+    /** The {@linkplain EntityTypeKey name of its type}, which must never change. By default, the simple name of the class. */
+    String value() default "";
+}

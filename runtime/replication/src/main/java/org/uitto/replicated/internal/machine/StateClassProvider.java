@@ -1,0 +1,6 @@
+package org.uitto.replicated.internal.machine;
+
+/** A behavior of Uitto that serves many classes of states, so that its type arguments do not show the class. */
+public interface StateClassProvider {
+    Class<?> declaredStateClass();
+}

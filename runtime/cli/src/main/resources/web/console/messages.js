@@ -1,4 +1,4 @@
-// The durable messages that have not taken effect yet.
+// The durable messages and the due scheduled calls that have not taken effect yet.
 import {get} from './api.js';
 import {command} from './commands.js';
 import {badge, card, className, duration, element, empty, entityLink, error, heading, later, muted, number, stored, table} from './elements.js';
@@ -33,11 +33,13 @@ function content({json, text}) {
 }
 
 function message(group, {id, kind, sender, receiver, class: name, error: reason}) {
+  const isCall = id.startsWith('call:');
+  const parties = isCall ? [muted(' scheduled as '), stored(receiver)] : [muted(' from '), party(sender), muted(' to '), party(receiver)];
   return element('article.stack.message',
     element('p', badge(kind === 'parked' || kind === 'gap' ? 'problem' : 'warning', kind), ' ',
-      kind !== 'gap' && [element('strong', className(name)), muted(' from '), party(sender), muted(' to '), party(receiver)]),
+      kind !== 'gap' && [element('strong', className(name)), ...parties]),
     element('p.error', reason),
-    kind !== 'gap' && later(get('message', {group, id}), content),
-    id.startsWith('in-') && command('Retry', ['messages', 'retry', group, id]),
+    kind !== 'gap' && !isCall && later(get('message', {group, id}), content),
+    (isCall || id.startsWith('in-')) && command('Retry', ['messages', 'retry', group, id]),
     command('Discard (add --yes)', ['messages', 'discard', group, id]));
 }

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -19,6 +20,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.japi.Pair;
 import org.uitto.backup.internal.SliceOwners;
 import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.internal.admin.LeaderSearch;
 import org.uitto.internal.hosting.TypeLookup;
@@ -30,7 +32,9 @@ import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.messaging.MessageBacklogs;
 import org.uitto.replicated.internal.messaging.MessageCommand;
+import org.uitto.replicated.internal.part.CallScheduler;
 import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.proxy.ReadOnlyRequest;
 import org.uitto.replicated.internal.shared.SharedLog;
 import org.uitto.tls.internal.operator.OperatorRefusedException;
@@ -41,6 +45,8 @@ import org.uitto.tls.internal.operator.OperatorRefusedException;
  *
  * <p>The name of a shared log stands for the types that its leader runs, and the first group of a type that has moved for its present groups. The ids
  * of its problems then start with their group and {@code |}.
+ *
+ * <p>A log also stands for its scheduled calls. Those that are due or have failed count as its inbox, and the id of each is {@code call:} and its name.
  */
 public final class DurableMessages {
     private static final int MAX_LIMIT = 1_000;
@@ -97,7 +103,30 @@ public final class DurableMessages {
 
     private CompletionStage<MessageStatus> statusOf(
             String group, int limit, Duration timeout, Function<ActorRef<MessageStatus>, Object> request) {
-        return forParts(group, timeout, part -> ask(part, request, timeout), parts -> sum(parts, limit));
+        return forParts(
+                group,
+                timeout,
+                part -> ask(part, request, timeout),
+                log -> scheduledCalls(log, limit, timeout),
+                parts -> sum(parts, limit));
+    }
+
+    /**
+     * Reads the backlog of the scheduled calls of a shared log, without the messages of its types. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public CompletionStage<MessageStatus> scheduledCalls(String log, int limit, Duration timeout) {
+        return this.<MessageStatus>ask(
+                        log,
+                        replyTo -> new ReadOnlyRequest(
+                                Consistency.linearizable(), new MessageCommand.GetStatus(limit, replyTo)),
+                        timeout)
+                // Uitto 0.8 rejects the request without a code.
+                .exceptionallyCompose(failure -> ErrorCode.of(StageFailures.causeOf(failure)) == ErrorCode.OTHER
+                        ? CompletableFuture.completedFuture(MessageStatus.NONE)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     private static MessageStatus sum(Map<String, MessageStatus> parts, int limit) {
@@ -106,7 +135,7 @@ public final class DurableMessages {
         parts.forEach((part, status) -> status.problems().forEach(problem -> {
             if (counts.merge(problem.kind(), 1, Integer::sum) <= limit) {
                 problems.add(new Problem(
-                        InPart.keyOf(part, problem.id()),
+                        part.startsWith(SharedLog.PREFIX) ? problem.id() : InPart.keyOf(part, problem.id()),
                         problem.kind(),
                         problem.sender(),
                         problem.receiver(),
@@ -128,11 +157,12 @@ public final class DurableMessages {
                 problems);
     }
 
-    /** Sends a request to a group or, if that is a shared log, to each of its parts. An actor may have such a name too. */
+    /** Sends a request to a group or, if that is a shared log, to each of its parts and to its scheduled calls. An actor may have such a name too. */
     private <T> CompletionStage<T> forParts(
             String group,
             Duration timeout,
             Function<String, CompletionStage<T>> request,
+            Function<String, CompletionStage<T>> requestOfCalls,
             Function<Map<String, T>, T> combine) {
         if (followsMoves
                 && SliceOwners.typeOf(group).map(SliceOwners::firstGroupOf).equals(Optional.of(group))) {
@@ -149,12 +179,14 @@ public final class DurableMessages {
                 return request.apply(group);
             }
             return forEach(
-                    parts.stream()
-                            .filter(part -> part.state() == PartStatus.State.RUNNING
-                                    || part.state() == PartStatus.State.STARTING)
-                            .map(PartStatus::group)
+                    Stream.concat(
+                                    Stream.of(group),
+                                    parts.stream()
+                                            .filter(part -> part.state() == PartStatus.State.RUNNING
+                                                    || part.state() == PartStatus.State.STARTING)
+                                            .map(PartStatus::group))
                             .toList(),
-                    request,
+                    each -> (each.equals(group) ? requestOfCalls : request).apply(each),
                     combine);
         });
     }
@@ -236,7 +268,28 @@ public final class DurableMessages {
                             ? resolveIn(part, id.map(own -> own.substring(prefix.length())), discards, timeout)
                             : CompletableFuture.completedFuture(0);
                 },
+                log -> resolveCalls(log, id, discards, timeout),
                 counts -> counts.values().stream().mapToInt(Integer::intValue).sum());
+    }
+
+    private CompletionStage<Integer> resolveCalls(String log, Optional<String> id, boolean discards, Duration timeout) {
+        if (id.isEmpty()) {
+            return scheduledCalls(log, 0, timeout)
+                    .thenCompose(status -> resolveParkedCalls(log, status.parkedCount(), 0, discards, timeout));
+        }
+        return id.get().startsWith(CallScheduler.ID_PREFIX) || id.get().equals(CallScheduler.ALL_IDS)
+                ? resolveIn(log, id, discards, timeout)
+                : CompletableFuture.completedFuture(0);
+    }
+
+    /** Each request changes one page. A retried call may be parked again meanwhile, so {@code parkedCount} bounds them. */
+    private CompletionStage<Integer> resolveParkedCalls(
+            String log, int parkedCount, int doneCount, boolean discards, Duration timeout) {
+        return doneCount >= parkedCount
+                ? CompletableFuture.completedFuture(doneCount)
+                : resolveIn(log, Optional.empty(), discards, timeout)
+                        .thenCompose(count -> resolveParkedCalls(
+                                log, count == 0 ? 0 : parkedCount, doneCount + count, discards, timeout));
     }
 
     private CompletionStage<Integer> resolveIn(String group, Optional<String> id, boolean discards, Duration timeout) {

@@ -8,6 +8,7 @@ import org.uitto.entity.internal.routing.MoveCommand;
 import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.entity.internal.scan.Column;
 import org.uitto.entity.internal.scan.ScanMessage;
+import org.uitto.entity.internal.schedule.ScheduledCall;
 import org.uitto.entity.internal.storage.CheckpointedEntities;
 import org.uitto.entity.internal.storage.DurableMailbox;
 import org.uitto.entity.internal.storage.EntitiesSerializer;
@@ -64,6 +65,8 @@ public final class EntityRegistrar implements KryoRegistrar {
                 EntitiesSerializer.NUMBERED_EVENT,
                 new NumberedEventSerializer(registrations.limits()));
         registrations.register(ImportedState.class, 239);
+        registrations.register(ScheduledCall.class, 401);
+        registrations.register(ScheduledCall.Failure.class, 402);
         registrations.register(CheckpointedEntities.class, 560, new CheckpointedEntities.Serializer());
         registrations.register(Split.class, 480, new SplitSerializer(registrations.limits()));
         registrations.register(GroupLayout.class, 481);

@@ -27,6 +27,8 @@ import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.routing.GroupCountStore;
 import org.uitto.entity.internal.routing.SharedLogSettings;
+import org.uitto.entity.internal.schedule.LogScheduler;
+import org.uitto.entity.internal.schedule.ScheduledCall;
 import org.uitto.entity.internal.split.AutoSplitter;
 import org.uitto.entity.internal.split.GroupUsage;
 import org.uitto.entity.internal.split.Handovers;
@@ -40,6 +42,7 @@ import org.uitto.internal.types.HostedType;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.part.CallScheduler;
 import org.uitto.replicated.internal.release.ReleaseId;
 
 /**
@@ -143,6 +146,16 @@ final class HostedEntityType<Command> {
             @Override
             public ReplicatedBehavior<?, ?, ?> transactionKeys() {
                 return KeyBehavior.entity().host(system, EntityHostParameters.singleGroup());
+            }
+
+            @Override
+            public ReplicatedBehavior<?, ?, ?> scheduledCalls() {
+                return ScheduledCall.entity().host(system, EntityHostParameters.singleGroup());
+            }
+
+            @Override
+            public CallScheduler scheduler(CallScheduler.Log log) {
+                return new LogScheduler(log);
             }
 
             @Override

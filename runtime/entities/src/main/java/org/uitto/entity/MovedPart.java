@@ -4,10 +4,13 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.entity.internal.host.EntityEnvelopes;
 import org.uitto.entity.internal.host.EntityHostParameters;
+import org.uitto.entity.internal.schedule.LogScheduler;
+import org.uitto.entity.internal.schedule.ScheduledCall;
 import org.uitto.entity.internal.transaction.KeyBehavior;
 import org.uitto.internal.types.HostedType;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.part.CallScheduler;
 
 /** The group that a move has placed in a shared log. */
 record MovedPart(
@@ -30,6 +33,16 @@ record MovedPart(
     @Override
     public ReplicatedBehavior<?, ?, ?> transactionKeys() {
         return KeyBehavior.entity().host(system, EntityHostParameters.singleGroup());
+    }
+
+    @Override
+    public ReplicatedBehavior<?, ?, ?> scheduledCalls() {
+        return ScheduledCall.entity().host(system, EntityHostParameters.singleGroup());
+    }
+
+    @Override
+    public CallScheduler scheduler(CallScheduler.Log log) {
+        return new LogScheduler(log);
     }
 
     @Override

@@ -5,7 +5,7 @@ import java.util.List;
 import org.uitto.kryo.KryoSerializable;
 
 /**
- * The durable messages of one group that have not taken effect yet.
+ * The durable messages of one group that have not taken effect yet. The inbox of a shared log includes its scheduled calls that are due or have failed.
  *
  * @param outboxCount the messages that it has sent, and that the receiver's group has not stored yet
  * @param inboxCount the messages that it has stored and not handled yet, including the parked ones but not those in a stash
@@ -48,6 +48,7 @@ public record MessageStatus(
      *
      * @param id identifies it within its group
      * @param sender the name of an actor, or that of a type's first group, "/" and the entity id; empty for a gap, like the next two
+     * @param receiver for a scheduled call, which has no sender, its name
      */
     public record Problem(String id, Kind kind, String sender, String receiver, String messageClass, String error) {}
 }

@@ -13,13 +13,13 @@ import org.springframework.core.annotation.AliasFor;
 /**
  * A {@link SpringBootTest} whose application is a cluster of one node, on a free loopback port and with its data in a temporary directory.
  * It overrides the application's addresses, storage, TLS and backups. Tests that share a cached context share its entities, unless they set
- * {@link #deleteEntities} or {@link #freshNode}.
+ * {@link #deleteEntities} or {@link #freshNode}. A bean of type {@link org.uitto.testkit.entity.TestClock} advances the time of scheduled procedures.
  */
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 @SpringBootTest
-@Import(TemporaryNodeSettings.class)
+@Import({TemporaryNodeSettings.class, TestClockConfiguration.class})
 @ExtendWith({FreshNodeExtension.class, DeleteEntitiesExtension.class})
 public @interface UittoTest {
     /** Returns whether {@link org.uitto.testkit.entity.EntityCleaner} empties all entity types before each test and its {@code @BeforeEach} methods. It needs JUnit Jupiter and {@code uitto-testkit}. */

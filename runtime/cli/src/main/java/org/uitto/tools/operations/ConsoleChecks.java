@@ -221,10 +221,18 @@ final class ConsoleChecks {
                 replies.put(group.value(), backlogOf(group.value()));
             }
         }
+        List<GroupId> logs = MessagesCommand.logsWithCalls(view);
+        DurableMessages messages = raft.operations().messages();
+        logs.forEach(log -> replies.put(
+                log.value(),
+                messages.scheduledCalls(log.value(), MESSAGES_PER_KIND, readTimeout)
+                        .toCompletableFuture()));
         replies.forEach((group, reply) -> {
             try {
                 MessageStatus status = reply.join();
-                groups.add(MessagesCommand.toJson(group, status));
+                if (status.inboxCount() > 0 || !logs.contains(new GroupId(group))) {
+                    groups.add(MessagesCommand.toJson(group, status));
+                }
                 if (status.parkedCount() + status.gapCount() > 0) {
                     findings.add(Kind.PARKED_MESSAGE.of(group + ": " + status.parkedCount() + " parked"
                             + (status.gapCount() == 0 ? "" : ", gaps: " + status.gapCount())));

@@ -21,6 +21,7 @@ import org.uitto.backup.internal.SliceOwners;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ViewStatus;
+import org.uitto.replicated.internal.part.Transact;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.PeerStatus;
 import org.uitto.tools.commandline.OutputFormat;
@@ -220,6 +221,7 @@ record ConsoleOverview(ClusterView view, Set<String> formerGroups) {
 
     private List<ObjectNode> views() {
         return view.worstViews().stream()
+                .filter(status -> !status.entityType().equals(Transact.CALLS_TYPE))
                 .map(status -> StatusJson.view(status).put("type", status.entityType()))
                 .toList();
     }

@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.DurableMessages;
 import org.uitto.Raft;
 import org.uitto.backup.internal.SliceOwners;
+import org.uitto.concurrent.internal.StageResults;
 import org.uitto.log.GroupId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.MessageStatus;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.tools.commandline.ExitCode;
@@ -28,7 +30,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "messages",
         description =
-                "Lists the backlog of durable messages and what delays them, or retries or discards parked messages.")
+                "Lists the backlog of durable messages and scheduled calls and what delays them, or retries or discards parked ones.")
 public final class MessagesCommand extends ClusterCommand {
     @Parameters(
             index = "0",
@@ -41,7 +43,8 @@ public final class MessagesCommand extends ClusterCommand {
             index = "1",
             arity = "0..1",
             paramLabel = "GROUP",
-            description = "The group. A shared log stands for all its types. Default for list: all.")
+            description =
+                    "The group. A shared log stands for all its types and its scheduled calls. Default for list: all.")
     private @Nullable String group;
 
     @Parameters(
@@ -95,7 +98,13 @@ public final class MessagesCommand extends ClusterCommand {
                         : raft.operations().messages().perGroup();
         Duration timeout = cluster.timeout().multipliedBy(3); // It finds the leader and opens a session first.
         return action.equals("list")
-                ? list(messages, groupsToList(view, named), timeout)
+                ? list(
+                        messages,
+                        groupsToList(view, named),
+                        logsWithCalls(view).stream()
+                                .filter(log -> named.orElse(log).equals(log))
+                                .toList(),
+                        timeout)
                 : resolve(messages, named.orElseThrow().value(), timeout);
     }
 
@@ -108,13 +117,47 @@ public final class MessagesCommand extends ClusterCommand {
                 .toList();
     }
 
-    private int list(DurableMessages messages, Collection<GroupId> groups, Duration timeout) {
+    /** Returns the shared logs that have a leader, and may have scheduled calls. */
+    static List<GroupId> logsWithCalls(ClusterView view) {
+        return view.sharedTypes().all().stream()
+                .map(SharedTypes.SharedType::log)
+                .distinct()
+                .filter(log ->
+                        view.leader(log).isPresent() && UpgradePlan.agreedVersion(view, log) >= ProtocolVersion.NINTH)
+                .toList();
+    }
+
+    /** Returns a warning for each log that has a scheduled call that has failed. */
+    static List<String> callWarnings(Raft raft, ClusterView view, Duration timeout) {
+        return StageResults.successful(
+                        logsWithCalls(view),
+                        log -> raft.operations().messages().scheduledCalls(log.value(), 1, timeout))
+                .toCompletableFuture()
+                .join()
+                .entrySet()
+                .stream()
+                .flatMap(log -> log.getValue().problems().stream()
+                        .limit(1)
+                        .map(first -> "Scheduled calls of " + log.getKey() + " have failed ("
+                                + log.getValue().parkedCount()
+                                + " parked), such as " + first.messageClass() + ". Run \"uitto messages list "
+                                + log.getKey() + "\"."))
+                .toList();
+    }
+
+    private int list(DurableMessages messages, Collection<GroupId> groups, List<GroupId> logs, Duration timeout) {
         Map<String, CompletionStage<MessageStatus>> replies = new LinkedHashMap<>();
         groups.forEach(each -> replies.put(each.value(), messages.list(each.value(), limit, timeout)));
+        logs.forEach(log -> replies.put(log.value(), messages.scheduledCalls(log.value(), limit, timeout)));
         int exitCode = ExitCode.OK;
         for (var reply : replies.entrySet()) {
             try {
-                print(reply.getKey(), reply.getValue().toCompletableFuture().join());
+                MessageStatus status = reply.getValue().toCompletableFuture().join();
+                if (!logs.contains(new GroupId(reply.getKey()))) {
+                    print(reply.getKey(), status);
+                } else if (status.inboxCount() > 0) {
+                    printCalls(reply.getKey(), status);
+                }
             } catch (CompletionException e) {
                 exitCode = fail(reply.getKey(), e);
             }
@@ -136,6 +179,15 @@ public final class MessagesCommand extends ClusterCommand {
             printText("  " + problem.id() + " " + kindOf(problem) + message + ": " + problem.error());
         }
         printJson(() -> toJson(name, status));
+    }
+
+    private void printCalls(String log, MessageStatus status) {
+        printText(log + ": " + status.inboxCount() + " scheduled calls are due or have failed (" + status.parkedCount()
+                + " parked)");
+        status.problems()
+                .forEach(call -> printText(
+                        "  " + call.id() + " " + kindOf(call) + " " + call.messageClass() + ": " + call.error()));
+        printJson(() -> toJson(log, status));
     }
 
     static ObjectNode toJson(String name, MessageStatus status) {
@@ -178,7 +230,7 @@ public final class MessagesCommand extends ClusterCommand {
             printJson(() -> jsonObject().put("group", name).put("count", count));
             if (count == 0 && id != null) {
                 printError(name + " has nothing to " + action + " with the id " + id
-                        + ". Run \"messages\" for the ids; only those that start with in- can be retried.");
+                        + ". Run \"messages\" for the ids; only those that start with in- or call: can be retried.");
                 return ExitCode.FAILED;
             }
             printText(name + ": " + count + (discards ? " discarded" : " retried"));

@@ -113,6 +113,7 @@ public final class StatusCommand implements Callable<Integer> {
         List<String> warnings = warnings(raft, view);
         warnings.addAll(query.storedOnlyWarnings());
         warnings.addAll(placementWarnings(raft, view, cluster.timeout()));
+        warnings.addAll(MessagesCommand.callWarnings(raft, view, cluster.timeout()));
         Optional<BackupStatus> backups = raft.operations()
                 .backups()
                 .status(all.replies().keySet(), cluster.timeout())

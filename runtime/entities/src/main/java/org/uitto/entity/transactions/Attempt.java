@@ -1,5 +1,6 @@
 package org.uitto.entity.transactions;
 
+import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -92,6 +93,21 @@ final class Attempt implements Transaction {
     public <Command> Pending<Done> tell(EntityRef<Command> entity, Command command) {
         onCommanded(entity);
         return writes.tell(entity, command);
+    }
+
+    @Override
+    public void schedule(String name, Instant time, Procedure<?> procedure) {
+        writes.schedule(name, time, procedure);
+    }
+
+    @Override
+    public void unschedule(String name) {
+        writes.unschedule(name);
+    }
+
+    @Override
+    public Instant now() {
+        return writes.now();
     }
 
     private void onCommanded(EntityRef<?> entity) {

@@ -24,8 +24,12 @@ final class CallExpansion {
     private final TransactionClient client;
     private final CallRequest call;
     private final TransactionKey key;
-    private final WriteSteps writes;
+    final WriteSteps writes;
     private final ProcedureCall.Source source;
+
+    /** The procedure of a scheduled call, which was read by the rules for stored classes; otherwise null. */
+    @Nullable
+    Procedure<?> stored;
 
     CallExpansion(TransactionClient client, CallRequest call, TransactionKey key, ProcedureCall.Source source) {
         this.client = client;
@@ -47,7 +51,7 @@ final class CallExpansion {
     Expansion run() {
         Procedure<?> procedure;
         try {
-            procedure = client.procedures.read(call.procedure());
+            procedure = stored != null ? stored : client.procedures.read(call.procedure());
         } catch (NotSerializableException e) {
             throw source.run().interrupt(new ProcedureRun.NeedsCaller(String.valueOf(e.getMessage())));
         }
@@ -87,7 +91,7 @@ final class CallExpansion {
     private Expansion commit(@Nullable Object result) {
         int resultStep = writes.stepOf(result);
         byte[] encoded = client.sendable(TransactionKey.encode(result, client.resultsOnReplicas));
-        if (writes.steps.isEmpty() && !key.isPresent()) {
+        if (writes.isEmpty() && !key.isPresent()) {
             return Expansion.of(new TransactionOutcome.Done(List.of(), encoded));
         }
         List<InPart> steps = new ArrayList<>(writes.steps.size());

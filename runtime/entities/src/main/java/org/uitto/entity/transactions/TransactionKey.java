@@ -65,7 +65,7 @@ record TransactionKey(String key, long fingerprint, KeyOwner owner) {
 
     /** Returns a request that stores nothing. */
     Request reading(Transact.Mode mode, List<byte[]> hashes) {
-        return new Request(this, mode, hashes, Transact.NO_STEP, NO_RESULT, ResultSources.NONE);
+        return new Request(this, mode, hashes, Transact.NO_STEP, NO_RESULT, ResultSources.NONE, List.of());
     }
 
     /** Returns a commit. */
@@ -77,7 +77,8 @@ record TransactionKey(String key, long fingerprint, KeyOwner owner) {
     /** Likewise for a result that is {@linkplain #encode encoded}. */
     Request committingEncoded(List<byte[]> hashes, WriteSteps writes, int resultStep, byte[] result) {
         long[] sources = isPresent() ? sourcesOf(writes, resultStep, result[0]) : ResultSources.NONE;
-        return new Request(this, Transact.Mode.COMMIT, hashes, resultStep, result, sources);
+        return new Request(
+                this, Transact.Mode.COMMIT, hashes, resultStep, result, sources, writes.calls.after(writes.steps));
     }
 
     /** A reply belongs to its entity alone, and the other forms have no data. */
@@ -89,15 +90,24 @@ record TransactionKey(String key, long fingerprint, KeyOwner owner) {
         return form == VALUE ? writes.used.toSources() : ResultSources.NONE;
     }
 
+    /** @param calls the steps for scheduled calls, which follow all others and need no route */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Request(
-            TransactionKey key, Transact.Mode mode, List<byte[]> hashes, int resultStep, byte[] result, long[] sources)
+            TransactionKey key,
+            Transact.Mode mode,
+            List<byte[]> hashes,
+            int resultStep,
+            byte[] result,
+            long[] sources,
+            List<InPart> calls)
             implements TransactionSender.RequestFactory {
         @Override
         public Transact create(List<InPart> steps, long mark, ActorRef<TransactionOutcome> replyTo) {
             return new Transact(
                     new Transact.Header(mode, hashes, key.key, key.fingerprint, resultStep, result, replyTo),
-                    steps,
+                    calls.isEmpty()
+                            ? steps
+                            : Stream.concat(steps.stream(), calls.stream()).toList(),
                     mark,
                     key.owner,
                     sources);

@@ -135,7 +135,7 @@ final class TransactionRun<R> {
     }
 
     private TransactionOutcome commit(ReadSteps reads, WriteSteps writes, @Nullable R result) {
-        if (writes.steps.isEmpty() && !key.isPresent()) {
+        if (writes.isEmpty() && !key.isPresent()) {
             return reads.isAtomic() ? new TransactionOutcome.Done(List.of()) : check(reads);
         }
         List<TransactionStep> steps = new ArrayList<>(reads.steps);

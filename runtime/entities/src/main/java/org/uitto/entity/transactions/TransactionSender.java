@@ -65,6 +65,11 @@ final class TransactionSender {
             return true;
         }
 
+        /** Returns the steps for scheduled calls that it adds to those with a route. */
+        default List<InPart> calls() {
+            return List.of();
+        }
+
         /** Returns null if the leader must handle it as a command. */
         default @Nullable Consistency level() {
             return null;
@@ -393,6 +398,13 @@ final class TransactionSender {
         } else if (cause instanceof ReplicationException.Rejected && request.mode == Transact.Mode.COMMIT) {
             counters.ofLog(log).refusals().increment();
         }
+        if (ErrorCode.of(cause) == ErrorCode.PART_UNAVAILABLE
+                && !request.factory.calls().isEmpty()) {
+            // A leader of Uitto 0.8 only knows that it lacks their part.
+            result.completeExceptionally(ErrorCode.PART_UNAVAILABLE.attachTo(new ReplicationException.Rejected(
+                    cause.getMessage() + " If the leader still runs Uitto 0.8: " + Transact.CALLS_NEED_UPGRADE)));
+            return;
+        }
         result.completeExceptionally(cause instanceof TimeoutException ? timedOut(request.timeout) : cause);
     }
 
@@ -430,12 +442,16 @@ final class TransactionSender {
                         .findFirst());
     }
 
-    /** Commits a transaction that has only a key, in the first log. */
+    /** Commits a transaction that has only a key or scheduled calls, in the first log. For calls, that must be the only one. */
     CompletionStage<TransactionOutcome> sendKey(Optional<String> onlyLog, RequestFactory factory, Duration timeout) {
         CompletableFuture<TransactionOutcome> result = new CompletableFuture<>();
         logs(onlyLog, false, timeout).whenComplete((groups, failure) -> {
             if (failure != null) {
                 result.completeExceptionally(failure);
+            } else if (groups.size() != 1 && !factory.calls().isEmpty()) {
+                result.completeExceptionally(outsideOfLog("The transaction had no effect, because it only schedules or"
+                        + " unschedules calls, and so needs exactly one shared log, but the logs are " + groups
+                        + ". Name the log with Transactions.in, or use one of its entity types."));
             } else if (groups.isEmpty()) {
                 result.complete(new TransactionOutcome.Done(List.of()));
             } else {

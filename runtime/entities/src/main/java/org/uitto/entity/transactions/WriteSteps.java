@@ -1,5 +1,6 @@
 package org.uitto.entity.transactions;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -39,6 +40,8 @@ final class WriteSteps implements Writes {
     /** Also has the entities that the attempt has read. */
     final UsedEntities used = new UsedEntities();
 
+    final CallSteps calls;
+
     private final List<Pending<?>> replies = new ArrayList<>(4);
     private final TransactionClient client;
     private final Thread owner = Thread.currentThread();
@@ -53,6 +56,7 @@ final class WriteSteps implements Writes {
     WriteSteps(TransactionClient client, Purpose purpose) {
         this.purpose = purpose;
         this.client = client;
+        this.calls = new CallSteps(client);
     }
 
     @Override
@@ -78,17 +82,44 @@ final class WriteSteps implements Writes {
     }
 
     <Command, Reply> Pending<Reply> add(EntityTypeKey<Command> type, String id, Command command, boolean isTell) {
-        requireOpen();
-        if (purpose == Purpose.READ) {
-            throw abort(new IllegalStateException("The procedure had no effect, because it writes to "
-                    + TransactionStep.describe(type, id) + ", but was passed to read. Use call."));
-        }
-        requireRoom(steps.size(), "writes");
+        beforeWrite(type.name(), id);
         steps.add(client.step(type, new ShardingEnvelope<>(id, command)));
         used.add(type, id);
         Pending<Reply> reply = new Pending<>(isTell);
         replies.add(reply);
         return reply;
+    }
+
+    @Override
+    public void schedule(String name, Instant time, Procedure<?> procedure) {
+        beforeWrite("the scheduled call", name);
+        calls.schedule(name, time, procedure);
+    }
+
+    @Override
+    public void unschedule(String name) {
+        beforeWrite("the scheduled call", name);
+        calls.unschedule(name);
+    }
+
+    @Override
+    public Instant now() {
+        beforeHarmlessUse();
+        return calls.now();
+    }
+
+    private void beforeWrite(String kind, String id) {
+        requireOpen();
+        if (purpose == Purpose.READ) {
+            throw abort(new IllegalStateException("The procedure had no effect, because it writes to " + kind + " \""
+                    + id + "\", but was passed to read. Use call."));
+        }
+        requireRoom(steps.size() + calls.addedCount(), "writes");
+    }
+
+    /** Returns whether there is nothing to commit. */
+    boolean isEmpty() {
+        return steps.isEmpty() && calls.isEmpty();
     }
 
     void requireRoom(int count, String kind) {
@@ -148,7 +179,7 @@ final class WriteSteps implements Writes {
                 throw new IllegalStateException(
                         "The transaction had no effect, because its function has returned a future, whose steps would miss the commit."
                                 + " Add all steps before the function returns, and use runAsync if the caller must not block.");
-            } else if (result instanceof scala.util.Failure<?> failed && !steps.isEmpty()) {
+            } else if (result instanceof scala.util.Failure<?> failed && !isEmpty()) {
                 throw new IllegalStateException(
                         "The transaction had no effect, because its function has returned a Failure after a write. Put the Try around the transaction.",
                         failed.exception());
@@ -160,7 +191,7 @@ final class WriteSteps implements Writes {
             return result;
         } catch (Throwable thrown) {
             if (ApplicationExceptionPolicy.contain(thrown) instanceof scala.util.control.ControlThrowable
-                    && !steps.isEmpty()) {
+                    && !isEmpty()) {
                 throw new IllegalStateException(
                         "The transaction had no effect, because return or break has left its function after a write. Let the function end with its result.");
             }

@@ -1,5 +1,6 @@
 package org.uitto.entity.transactions;
 
+import java.time.Instant;
 import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -28,4 +29,27 @@ public interface Writes {
 
     /** Stores a new record. If the id already has one, the transaction fails with {@link ReplicationException.Refused}. */
     <T> Pending<Done> create(EntityTypeKey<RecordCommand<T>> type, String id, T value);
+
+    /**
+     * Schedules a procedure, in place of any other call with this name in the transaction's log. If the transaction
+     * commits, the procedure takes effect exactly once, not before {@code time}, and its result is dropped. Needs protocol version 9.
+     *
+     * <p>Its fields are stored, and follow the rules for stored classes. Pass only ids in them and in the name.
+     * Erasing an entity that this transaction writes discards the call.
+     *
+     * @param name 1 to 1,000 characters
+     */
+    default void schedule(String name, Instant time, Procedure<?> procedure) {
+        throw new UnsupportedOperationException("schedule");
+    }
+
+    /** Removes the scheduled call with this name, if there is one. */
+    default void unschedule(String name) {
+        throw new UnsupportedOperationException("unschedule");
+    }
+
+    /** Returns the time by which scheduled calls are due. Unlike {@link Instant#now}, it follows a simulation or a {@code TestClock}. */
+    default Instant now() {
+        throw new UnsupportedOperationException("now");
+    }
 }

@@ -3,6 +3,7 @@ package org.uitto.internal.types;
 import java.util.Optional;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.machine.EntityAddressing;
+import org.uitto.replicated.internal.part.CallScheduler;
 import org.uitto.replicated.internal.shared.SharedLog;
 
 /** An entity type that the application has initialized on this node, as its {@link TypePlacement} sees it. */
@@ -31,6 +32,12 @@ public interface HostedType {
 
     /** Creates the behavior of the part that has the idempotency keys of a log's transactions. */
     ReplicatedBehavior<?, ?, ?> transactionKeys();
+
+    /** Creates the behavior of the part that has the scheduled calls of a log. */
+    ReplicatedBehavior<?, ?, ?> scheduledCalls();
+
+    /** Creates the scheduler of those calls for one replica. */
+    CallScheduler scheduler(CallScheduler.Log log);
 
     /** Describes the commands and events of a part of any name. */
     EntityAddressing addressingOf(String part);

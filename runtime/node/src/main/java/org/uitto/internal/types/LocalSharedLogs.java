@@ -113,6 +113,9 @@ final class LocalSharedLogs {
             log.attach(
                     Transact.KEYS_PART,
                     new SharedLog.PartType(() -> StateMachineDefinition.of(anyType.transactionKeys()), false));
+            log.attachCalls(
+                    new SharedLog.PartType(() -> StateMachineDefinition.of(anyType.scheduledCalls()), false),
+                    anyType::scheduler);
             started.put(group, log); // First, because the replica may report its parts at once.
             try {
                 startReplica(group, log);

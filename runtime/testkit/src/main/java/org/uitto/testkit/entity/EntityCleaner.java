@@ -12,9 +12,12 @@ import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityGroup;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.schedule.ScheduleClock;
 import org.uitto.entity.records.Sequence;
 import org.uitto.replicated.MessageStatus;
 import org.uitto.replicated.internal.effect.KeyScope;
+import org.uitto.replicated.internal.part.CallScheduler;
+import org.uitto.replicated.internal.part.Transact;
 
 /** Empties the entity types of a running node between tests, which is much faster than a restart. Not for production data. */
 public final class EntityCleaner {
@@ -23,11 +26,13 @@ public final class EntityCleaner {
 
     private final ClusterSharding sharding;
     private final DurableMessages messages;
+    private final List<String> logs;
     private final Duration timeout;
 
     private EntityCleaner(ActorSystem<?> system, Duration timeout) {
         this.sharding = ClusterSharding.get(system);
         this.messages = Raft.get(system).operations().messages();
+        this.logs = TestClock.logsOf(system, timeout);
         this.timeout = timeout;
     }
 
@@ -38,7 +43,7 @@ public final class EntityCleaner {
 
     /**
      * Deletes the entities of all types that {@code system} has initialized, with their timers, rows and unique keys, and waits for that. Durable
-     * messages are delivered first, or discarded if they have failed. Afterwards, this system can use its idempotency keys again. Retained events,
+     * messages are delivered first, or discarded if they have failed. Scheduled calls are discarded. Afterwards, this system can use its idempotency keys again, and its {@link TestClock} has the real time. Retained events,
      * single actors and {@link Sequence}s stay.
      *
      * @param timeout for each request, and for starting another round of them
@@ -57,11 +62,17 @@ public final class EntityCleaner {
             }
         }
         KeyScope.of(system).startNext();
+        ScheduleClock.of(system).reset();
     }
 
     /** Returns the names of the types that were not empty. */
     private List<String> deleteOnce() {
         List<String> busy = new ArrayList<>();
+        for (String log : logs) {
+            if (await(messages.discard(log, CallScheduler.ALL_IDS, timeout)) > 0) {
+                busy.add(Transact.CALLS_TYPE);
+            }
+        }
         for (EntityTypeKey<?> type : sharding.entityTypes()) {
             if (!type.name().equals(Sequence.TYPE_NAME)) {
                 boolean hasMessages = discardStuckMessages(type);

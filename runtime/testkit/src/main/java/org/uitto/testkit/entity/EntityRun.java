@@ -1,6 +1,7 @@
 package org.uitto.testkit.entity;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +26,7 @@ import org.uitto.entity.View;
 import org.uitto.entity.ViewPage;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.ViewRow;
+import org.uitto.entity.internal.schedule.ScheduleClock;
 import org.uitto.entity.records.RecordCommand;
 import org.uitto.entity.records.Records;
 import org.uitto.entity.records.Sequence;
@@ -185,6 +187,19 @@ public final class EntityRun {
         world.runFor(time);
     }
 
+    /** Returns the time of {@code tx.now()}. */
+    public Instant now() {
+        return Instant.ofEpochMilli(ScheduleClock.of(cluster.system().system()).millis());
+    }
+
+    /**
+     * Advances the time of scheduled procedures and of {@code tx.now()} in one step, which is much faster than
+     * {@link #runFor}. Timers of entities keep their time. To wait for the calls that become due, {@link #settle}.
+     */
+    public void advanceClock(Duration time) {
+        ScheduleClock.of(cluster.system().system()).advance(time);
+    }
+
     /** Waits for a result, and throws a {@link CompletionException} if it is a failure. */
     public <T> T await(CompletionStage<T> stage) {
         submitted.remove(stage);
@@ -197,7 +212,7 @@ public final class EntityRun {
         return result.join();
     }
 
-    /** Ends the faults, and waits until all submitted commands have replies, all messages are handled, and the replicas agree. A parked message fails the run. */
+    /** Ends the faults, and waits until all submitted commands have replies, all messages and due calls are handled, and the replicas agree. A parked message or call fails the run. */
     public void settle() {
         cluster.faults().healAll();
         List.copyOf(submitted).forEach(this::await);

@@ -18,7 +18,7 @@ public final class MessageBacklogs implements Extension {
     private MessageBacklogs() {}
 
     /** Publishes the backlog of a group until the result is run. */
-    static Runnable register(ActorSystem<?> system, String group, Supplier<MessageStatus> backlog) {
+    public static Runnable register(ActorSystem<?> system, String group, Supplier<MessageStatus> backlog) {
         MessageBacklogs all = ID.apply(system);
         all.byGroup.put(group, backlog);
         return () -> all.byGroup.remove(group, backlog);

@@ -15,6 +15,14 @@ public final class Transact implements Compound {
 
     public static final String KEYS_PART = "entities-" + KEYS_TYPE;
 
+    /** The entity type whose records are the scheduled calls of a log; protocol version 9. */
+    public static final String CALLS_TYPE = "UittoScheduledCalls";
+
+    public static final String CALLS_PART = "entities-" + CALLS_TYPE;
+
+    public static final String CALLS_NEED_UPGRADE = "Scheduled procedures need protocol version 9."
+            + " Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md.";
+
     public static final int NO_STEP = -1;
 
     /** The {@link #mark} of a request that is not fenced, as before protocol version 8. */
@@ -112,6 +120,11 @@ public final class Transact implements Compound {
         this.sources = sources;
         this.header = header;
         this.steps = steps;
+    }
+
+    /** Returns whether a part is one that every node runs, and that a log adds at its first use and does not list. */
+    public static boolean isBuiltIn(String part) {
+        return part.equals(KEYS_PART) || part.equals(CALLS_PART);
     }
 
     @Override

@@ -67,7 +67,7 @@ final class Catalog {
     List<String> names() {
         return rows.stream()
                 .map(Row::name)
-                .filter(name -> byName.containsKey(name) && !name.equals(Transact.KEYS_PART))
+                .filter(name -> byName.containsKey(name) && !Transact.isBuiltIn(name))
                 .toList();
     }
 }

@@ -13,6 +13,9 @@ import org.uitto.tls.internal.operator.OperatorAccess;
 
 /** Handles the {@link LogCommand}s that change or list the parts of a shared log, and applies their events. */
 final class CatalogHandler {
+    /** Adds a built-in part. It precedes the first transaction that needs it in {@code mailbox}. */
+    record AddBuiltIn(String part, String mailbox) {}
+
     private final SharedLog log;
     private final StateMachineContext context;
     private final PartHost host;

@@ -336,7 +336,7 @@ final class PartRunners {
     List<PartStatus> statuses(SharedState state) {
         Set<String> names = new TreeSet<>(log.types().keySet());
         names.addAll(state.catalog.names());
-        names.remove(Transact.KEYS_PART);
+        names.removeIf(Transact::isBuiltIn);
         return names.stream()
                 .map(part -> {
                     PartStatus.State phase = phaseOf(part, state);

@@ -29,6 +29,7 @@ import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.part.CallHandler;
 import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.part.LeaderCall;
 import org.uitto.replicated.internal.part.ProcedureCall;
 import org.uitto.replicated.internal.part.ProcedureRun;
 import org.uitto.replicated.internal.part.Transact;
@@ -94,16 +95,36 @@ final class ProcedureHandler implements CallHandler<SharedState> {
             if (reply instanceof TransactionOutcome.Thrown) {
                 onRefused(expanded.call);
             }
-            return answer(state, expanded.call, reply);
+            return Decision.of(state, List.of(replyStep(expanded.call, reply)));
         }
         Decision<Object, SharedState> decision = transactions.handle(state, request, trace);
         List<Step> steps = new ArrayList<>(decision.steps());
         steps.set(
                 steps.size() - 1,
-                new Step.Reply(
-                        request.replyTo().unsafeUpcast(),
-                        expanded.expansion.reply().apply(outcomeOf(decision))));
-        return decision.withSteps(steps);
+                replyStep(expanded.call, expanded.expansion.reply().apply(outcomeOf(decision))));
+        return expanded.call instanceof LeaderCall own && !own.countsAsGrowth()
+                ? decision.withSteps(steps).withGrowth(Decision.EXEMPT)
+                : decision.withSteps(steps);
+    }
+
+    private static Step replyStep(ProcedureCall call, TransactionOutcome outcome) {
+        return call instanceof LeaderCall own
+                ? new Step.Callback(() -> own.onOutcome(outcome), true)
+                : new Step.Reply(call.replyTo().unsafeUpcast(), outcome);
+    }
+
+    /** Returns the writes of a call, without waiting for any mailbox; null if it has none. It blocks to read the disk store. */
+    @Nullable
+    Transact expandNow(SharedState state, LeaderCall call) {
+        Expanded expanded = (Expanded) new Run(state, call, null, MAX_LOADS).result();
+        return ((ExpandedCall) expanded.command()).expansion.request();
+    }
+
+    /** Handles a result of {@link #expandNow} in the same step, whatever the memory limit. */
+    Decision<Object, SharedState> commit(SharedState state, @Nullable Transact writes) {
+        return writes == null
+                ? Decision.none(state)
+                : transactions.handle(state, writes, Handling.NONE).withGrowth(Decision.EXEMPT);
     }
 
     /** Keeps the earlier calls with the same key from committing. A call with writes does that as a transaction. */
@@ -170,7 +191,6 @@ final class ProcedureHandler implements CallHandler<SharedState> {
         private final @Nullable Predicate<String> isBusy;
 
         private final int loadCount;
-        private final TransactionCounters.OfProcedure counts;
 
         /** The replies to its commands, which a rehearsal cannot compute. */
         private final List<ProcedureRehearsal.Replied> replies = new ArrayList<>(0);
@@ -182,7 +202,6 @@ final class ProcedureHandler implements CallHandler<SharedState> {
             this.call = call;
             this.isBusy = isBusy;
             this.loadCount = loadCount;
-            this.counts = counters.ofProcedure(call.name());
         }
 
         Result result() {
@@ -247,7 +266,7 @@ final class ProcedureHandler implements CallHandler<SharedState> {
                 return call.expand(this);
             } finally {
                 long nanos = platform.nanoTime() - startNanos;
-                counts.nanos().add(nanos);
+                counters.ofProcedure(call.name()).nanos().add(nanos);
                 if (nanos >= SLOW_NANOS) {
                     RateLimitedLogger.of(context.system())
                             .on(LOG)
@@ -284,7 +303,7 @@ final class ProcedureHandler implements CallHandler<SharedState> {
             } else if (loadCount < MAX_LOADS) {
                 throw interrupt(new Unloaded(() -> needsRehearsal ? rehearse(commands) : completedFuture(commands)));
             }
-            counts.blockingReads().increment();
+            counters.ofProcedure(call.name()).blockingReads().increment();
             store.loadNow(state, commands);
         }
 

@@ -41,7 +41,8 @@ public final class SharedAddressing implements EntityAddressing {
     public Address addressOf(Object command) {
         return switch (command) {
             case SharedLeadership.AwaitPart await -> new Address(await.key(), 0, command, null, false, "");
-            case TransactionKeys.AddPart add -> new Address(add.mailbox(), 0, command, null, false, "");
+            case CatalogHandler.AddBuiltIn add -> new Address(add.mailbox(), 0, command, null, false, "");
+            case ScheduledCalls.Discard discard -> new Address(discard.mailbox(), 0, command, null, false, "");
             case ResultEraser.Start start -> new Address(start.mailbox(), 0, command, null, false, "");
             case ProcedureCall call -> new Address(call.mailbox(), 0, command, null, false, "");
             case Transact request -> new Address(request.participants().getFirst(), 0, command, null, false, "");

@@ -1,8 +1,10 @@
 package org.uitto.replicated.internal.shared;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.GroupId;
@@ -11,6 +13,7 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.KeepEvents;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
+import org.uitto.replicated.internal.part.CallScheduler;
 import org.uitto.replicated.internal.part.Transact;
 
 /**
@@ -33,6 +36,7 @@ public final class SharedLog {
     private final Consumer<LogCommand.PartNames> onParts;
     private final Map<String, PartType> types = new ConcurrentSkipListMap<>();
 
+    private volatile @Nullable Function<CallScheduler.Log, CallScheduler> schedulers;
     private volatile Catalog catalog = Catalog.EMPTY;
     private volatile Consumer<String> onAttached = _ -> {};
 
@@ -54,6 +58,16 @@ public final class SharedLog {
         }
     }
 
+    /** Runs the part of the scheduled calls on this node. */
+    public void attachCalls(PartType type, Function<CallScheduler.Log, CallScheduler> factory) {
+        schedulers = factory;
+        attach(Transact.CALLS_PART, type);
+    }
+
+    CallScheduler newScheduler(CallScheduler.Log services) {
+        return Objects.requireNonNull(schedulers).apply(services);
+    }
+
     public boolean isAttached(String part) {
         return types.containsKey(part);
     }
@@ -61,7 +75,7 @@ public final class SharedLog {
     /** Returns whether the log has a type of the application, or this node is ready to run one that it has not retired. */
     public boolean hasTypes() {
         return !catalog.names().isEmpty()
-                || types.keySet().stream().anyMatch(part -> !part.equals(Transact.KEYS_PART) && !isRetired(part));
+                || types.keySet().stream().anyMatch(part -> !Transact.isBuiltIn(part) && !isRetired(part));
     }
 
     /** Withdraws a part that the log does not have. */

@@ -52,6 +52,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
     private final SharedStore store;
     private final TransactionHandler transactions;
     private final ProcedureHandler procedures;
+    private final ScheduledCalls scheduled;
 
     /** The decision of one part. */
     private record Handled(PartRunner runner, Decision<Object, Object> decision) {}
@@ -70,6 +71,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         this.store = new SharedStore(runners, host, Objects.requireNonNull(context.storage()));
         this.transactions = new TransactionHandler(new PartsOfSteps(), runners, context);
         this.procedures = new ProcedureHandler(this, transactions, runners, store, log.addressing, context, host);
+        this.scheduled = new ScheduledCalls(log, context, runners, new PartsOfSteps(), procedures);
     }
 
     private final class PartsOfSteps implements TransactionHandler.Parts {
@@ -100,6 +102,9 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
             store.onStarted();
             signals.catchUp(runner, state, host.appliedIndex());
             release(runner.row.name());
+            if (runner.row.name().equals(Transact.CALLS_PART)) {
+                scheduled.onCommitted(state);
+            }
         }
 
         @Override
@@ -166,11 +171,15 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
             case ProcedureHandler.ExpandedCall call -> procedures.handle(state, call, trace);
             case ProcedureCall call -> procedures.read(state, call);
             case LogCommand own -> handle(state, own);
-            case TransactionKeys.AddPart _ ->
+            case ScheduledCalls.Discard discard -> scheduled.handle(state, discard);
+            case MessageCommand.Discard discard -> scheduled.resolve(state, discard, discard.id(), discard.token());
+            case MessageCommand.RetryOrDiscard request ->
+                scheduled.resolve(state, request, request.id(), request.discards() ? "" : null);
+            case CatalogHandler.AddBuiltIn add ->
                 catalog.addParts(
                         state,
                         new LogCommand.AddParts(
-                                List.of(Transact.KEYS_PART), context.system().ignoreRef()));
+                                List.of(add.part()), context.system().ignoreRef()));
             case AwaitPart await -> {
                 leadership().hold(await);
                 yield Decision.none(state);
@@ -252,7 +261,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
             case InPart inPart -> readPart(state, inPart);
             case ProcedureCall call -> procedures.read(state, call);
             case LogCommand.GetParts query -> CatalogHandler.decide(state, List.of(), query.replyTo());
-            case MessageCommand.GetStatus query -> statusOf(state, query);
+            case MessageCommand.GetStatus query -> scheduled.read(state, query);
             default -> throw notForPart(command);
         };
     }
@@ -310,6 +319,11 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         }
         PartRunner runner = runners.running(inPart.part());
         if (runner == null || state.stateOf(runner.row) == null) {
+            Object forCalls =
+                    inPart.part().equals(Transact.CALLS_PART) ? scheduled.prerequisiteOfWrite(state, inPart) : null;
+            if (forCalls != null) {
+                return forCalls;
+            }
             boolean mayWait = state.catalog.find(inPart.part()) != null
                     && leadership().mayWait(runners.isStarting(inPart.part()));
             return mayWait
@@ -336,20 +350,26 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
                         ResultSources.of(command.part().substring(command.part().indexOf('-') + 1), entityId));
     }
 
-    /** An erasure waits until the results of transactions are dropped. Only those of protocol version 9 can be found. */
+    /** An erasure waits until the results and the scheduled calls of its transactions are dropped. Only those of protocol version 9 can be found. */
     private @Nullable Object prerequisiteOfErasure(SharedState state, InPart command) {
         OptionalLong source = erasedSourceOf(command);
-        if (source.isEmpty()
-                || state.catalog.find(Transact.KEYS_PART) == null
-                || context.protocolVersion().getAsInt() < ProtocolVersion.NINTH) {
+        if (source.isEmpty() || context.protocolVersion().getAsInt() < ProtocolVersion.NINTH) {
             return null;
         }
         String mailbox = log.addressing.addressOf(command).id();
-        if (runners.isStarting(Transact.KEYS_PART) && leadership().mayWait(true)) {
-            return new AwaitPart(mailbox, Transact.KEYS_PART);
+        for (String part : List.of(Transact.KEYS_PART, Transact.CALLS_PART)) {
+            if (state.catalog.find(part) != null
+                    && runners.isStarting(part)
+                    && leadership().mayWait(true)) {
+                return new AwaitPart(mailbox, part);
+            }
         }
-        var _ = transactions.keys.runnerFor(state, command);
-        return transactions.keys.eraser().prerequisite(mailbox, source.getAsLong());
+        Object forResults = null;
+        if (state.catalog.find(Transact.KEYS_PART) != null) {
+            var _ = transactions.keys.runnerFor(state, command);
+            forResults = transactions.keys.eraser().prerequisite(mailbox, source.getAsLong());
+        }
+        return forResults != null ? forResults : scheduled.prerequisiteOfErasure(state, mailbox, source.getAsLong());
     }
 
     private @Nullable Object prerequisiteOfKey(SharedState state, Transact request) {
@@ -357,7 +377,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
             return request.header().mode() == Transact.Mode.COMMIT
                             && catalog.isEnabled()
                             && log.types().containsKey(Transact.KEYS_PART)
-                    ? new TransactionKeys.AddPart(request.keyMailbox())
+                    ? new CatalogHandler.AddBuiltIn(Transact.KEYS_PART, request.keyMailbox())
                     : null;
         }
         return runners.isStarting(Transact.KEYS_PART) && leadership().mayWait(true)
@@ -422,6 +442,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
 
     @Override
     public void onNotice(SharedState state, ReplicaNotice notice) {
+        scheduled.onNotice(state, notice);
         switch (notice) {
             case ReplicaNotice.Proposed _ -> {
                 for (Handled each : handled) {

@@ -284,7 +284,7 @@ final class TransactionHandler {
             }
             replies.add(reply);
             if (reply instanceof StatusReply<?> status ? status.isError() : !hasEffect(runner, own)) {
-                return false;
+                return step.part().equals(Transact.CALLS_PART); // The call that it removes need not exist.
             }
             add(runner, own);
             growths.add(own.growth());

@@ -25,9 +25,6 @@ import org.uitto.replicated.internal.part.TransactionOutcome;
  * log gets that part with its first key, and does not list it. Used on the replica's thread.
  */
 final class TransactionKeys {
-    /** Adds the part. It precedes the first transaction with a key in the mailbox of that key. */
-    record AddPart(String mailbox) {}
-
     /** The fence that the requests of one owner raise, or those that have none. */
     private record OfOwner(String key, long owner) {}
 

@@ -9,12 +9,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.uitto.Operations;
+import org.uitto.entity.internal.schedule.ScheduleClock;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.MessageStatus;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.testkit.internal.invariants.RaftInvariants;
 
-/** Finds undelivered messages and lagging replicas, and fails at a parked message or a divergent replica. */
+/** Finds undelivered messages, due calls and lagging replicas, and fails at a parked message or call, or at a divergent replica. */
 public record PendingWork(SimulatedCluster cluster, Operations operations) {
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(1);
 
@@ -36,6 +37,14 @@ public record PendingWork(SimulatedCluster cluster, Operations operations) {
                     return Optional.of(group + " has " + messages);
                 } else if (!hasConverged(group, members.apply(group))) {
                     return Optional.of("the replicas of " + group + " have applied different entries");
+                }
+            }
+            for (String log : ScheduleClock.of(cluster.system().system()).logs()) {
+                MessageStatus calls = cluster.join(operations.messages().scheduledCalls(log, 1, REPLY_TIMEOUT));
+                if (calls.parkedCount() > 0) {
+                    throw new DetectedBug(DetectedBug.Kind.OTHER, "A scheduled call is parked: " + calls.problems());
+                } else if (calls.inboxCount() > 0) {
+                    return Optional.of(log + " has scheduled calls that are due: " + calls);
                 }
             }
             // Otherwise a message may have passed from a later group to an earlier one.

@@ -1,5 +1,6 @@
 package org.uitto.testkit.internal.cluster;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ import org.uitto.backup.EntityLayoutReader;
 import org.uitto.backup.internal.SliceOwners;
 import org.uitto.entity.internal.host.BackupLayoutReader;
 import org.uitto.entity.internal.routing.EntityNode;
+import org.uitto.entity.internal.schedule.ScheduleClock;
 import org.uitto.entity.internal.split.SliceReconciler;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.hosting.ActorWatcher;
@@ -84,6 +86,9 @@ public final class SimulatedProcess implements NodeEnvironment, ActorWatcher {
                 .chance(cluster.settings().diskStoreChance());
         this.stores = new Stores(system(), isOnDisk, storeProvider);
         this.remoting = new SimulatedRemoting(cluster, this);
+        ScheduleClock.of(system())
+                .setReplicaEpoch(Platform.of(system()).currentTimeMillis()
+                        - Duration.ofNanos(cluster.world().nowNanos()).toMillis());
     }
 
     private static Behavior<Object> rootBehavior() {

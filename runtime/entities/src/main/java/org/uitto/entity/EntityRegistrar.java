@@ -2,6 +2,7 @@ package org.uitto.entity;
 
 import org.uitto.entity.internal.layout.GroupLayout;
 import org.uitto.entity.internal.layout.Split;
+import org.uitto.entity.internal.live.WatchMessage;
 import org.uitto.entity.internal.rebuild.HistoryPosition;
 import org.uitto.entity.internal.rebuild.RebuildCommand;
 import org.uitto.entity.internal.routing.MoveCommand;
@@ -123,6 +124,12 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(RangeCommand.Check.class, 817);
         registrations.register(RangeCommand.Selection.class, 818);
         registrations.register(RangeCommand.Changed.class, 819);
+        registrations.register(WatchMessage.Caller.class, 370);
+        registrations.register(WatchMessage.Notice.class, 371);
+        registrations.register(WatchMessage.Receipt.class, 372);
+        registrations.register(WatchMessage.Refusal.class, 373);
+        registrations.register(WatchMessage.Check.class, 374);
+        registrations.register(WatchMessage.Checked.class, 375);
         registrations.register(RebuildCommand.Export.class, 890);
         registrations.register(RebuildCommand.States.class, 891);
         registrations.register(RebuildCommand.EventRange.class, 892);

@@ -201,7 +201,8 @@ class ClassNamesClusterTest {
                         "SequenceBehavior$Reserve",
                         "SequenceBehavior$Reserved",
                         "org.uitto.entity.transactions.CallRequest",
-                        "org.uitto.entity.transactions.OwnedCall"),
+                        "org.uitto.entity.transactions.OwnedCall",
+                        "org.uitto.entity.transactions.WatchRequest"),
                 ClassPathIndex.subtypesOf(KryoSerializable.class, getClass().getClassLoader()).stream()
                         .filter(type -> !type.getProtectionDomain()
                                 .getCodeSource()

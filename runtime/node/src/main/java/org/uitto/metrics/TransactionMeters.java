@@ -2,6 +2,7 @@ package org.uitto.metrics;
 
 import java.util.HashMap;
 import java.util.Map;
+import org.uitto.replicated.internal.part.LiveQueryCounters;
 import org.uitto.replicated.internal.part.TransactionCounters;
 
 /** The counters of the shared logs and procedures that this process has used. Not thread-safe. */
@@ -10,6 +11,8 @@ final class TransactionMeters {
     private final TransactionCounters counters;
     private final Map<String, Meters> byLog = new HashMap<>();
     private final Map<String, Meters> byProcedure = new HashMap<>();
+    private final Map<String, Meters> byLiveQuery = new HashMap<>();
+    private boolean hasLiveQueries;
 
     TransactionMeters(Meters node, TransactionCounters counters) {
         this.node = node;
@@ -35,6 +38,9 @@ final class TransactionMeters {
                             counts.conflicts()::sum);
                     return meters;
                 }));
+        counters.liveQueries
+                .procedures()
+                .forEach((name, counts) -> byLiveQuery.computeIfAbsent(name, _ -> add(name, counts)));
         counters.procedures().forEach((name, counts) -> byProcedure.computeIfAbsent(name, _ -> add(name, counts)));
     }
 
@@ -56,7 +62,36 @@ final class TransactionMeters {
         return meters;
     }
 
+    private Meters add(String procedure, LiveQueryCounters.OfProcedure counts) {
+        if (!hasLiveQueries) {
+            hasLiveQueries = true;
+            node.gauge(
+                    "uitto.watch.queue.age",
+                    "seconds",
+                    "Time for which a live query of this process has been waiting for its read",
+                    () -> counters.liveQueries.queueAgeNanos.get() / 1e9);
+            node.counter(
+                    "uitto.watch.lost.sessions",
+                    "Times that this process has read its live queries again, because a replica could not confirm them",
+                    counters.liveQueries.lostSessions::sum);
+        }
+        Meters meters = node.with("procedure", procedure);
+        meters.gauge("uitto.watch.queries", null, "Different live queries of this process", counts.queries()::sum);
+        meters.gauge("uitto.watch.subscribers", null, "Open streams of live queries", counts.subscribers()::sum);
+        meters.counter("uitto.watch.runs", "Results that this process has read for live queries", counts.runs()::sum);
+        meters.counter(
+                "uitto.watch.unchanged.runs",
+                "Results of live queries that were equal to the one before",
+                counts.unchangedRuns()::sum);
+        meters.counter(
+                "uitto.watch.busy.seconds",
+                "Time for which the live queries of this process have run on their replicas",
+                () -> counts.nanos().sum() / 1e9);
+        return meters;
+    }
+
     void remove() {
+        byLiveQuery.values().forEach(Meters::remove);
         byLog.values().forEach(Meters::remove);
         byProcedure.values().forEach(Meters::remove);
     }

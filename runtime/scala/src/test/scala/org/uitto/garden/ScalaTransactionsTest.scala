@@ -6,6 +6,8 @@ import org.apache.pekko.actor.typed.{ActorRef, ActorSystem}
 import org.apache.pekko.actor.typed.scaladsl.Behaviors
 import org.apache.pekko.pattern.StatusReply
 import org.apache.pekko.persistence.typed.PersistenceId
+import org.apache.pekko.stream.SystemMaterializer
+import org.apache.pekko.stream.scaladsl.Sink
 import org.junit.jupiter.api.Assertions.{assertEquals, assertThrows}
 import org.junit.jupiter.api.Test
 import org.junit.jupiter.api.io.TempDir
@@ -103,6 +105,11 @@ class ScalaTransactionsTest {
       val (count, page) = await(transactions.read(Barn.FirstNote()))
       assertEquals((2L, Seq("2" -> Barn.Note("north", 2))), (count, page.rows.map(row => row.entityId -> row.value)))
       assertEquals(Seq("1"), transactions.run(tx => tx.page(tx.query(Barn.NotesByBarn), 5, page.next)).rows.map(_.entityId))
+
+      val live = transactions.watch(Barn.NotesOf("north")).runWith(Sink.queue())(SystemMaterializer(system).materializer)
+      assertEquals(Some(List(Barn.Note("north", 2))), await(live.pull()))
+      await(transactions.call(Barn.TakeStock("3", "north")))
+      assertEquals(Some(List.fill(2)(Barn.Note("north", 2))), await(live.pull()))
     } finally {
       system.terminate()
       await(system.whenTerminated)

@@ -10,11 +10,14 @@ import org.springframework.boot.autoconfigure.availability.ApplicationAvailabili
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.context.event.ContextClosedEvent;
 import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
+import org.uitto.entity.internal.live.WatchShutdown;
 import org.uitto.entity.transactions.BlockingTransactions;
 import org.uitto.entity.transactions.Transactions;
 import org.uitto.metrics.UittoMetrics;
@@ -71,6 +74,29 @@ public final class UittoAutoConfiguration {
     @ConditionalOnMissingBean(ApplicationAvailability.class)
     NodeAvailability applicationAvailability(UittoNode node) {
         return new NodeAvailability(node.system().classicSystem());
+    }
+
+    @Bean
+    static SourceAdapters uittoSourceAdapters(ObjectProvider<UittoNode> node) {
+        return new SourceAdapters(() -> node.getObject().system());
+    }
+
+    /** The event precedes the graceful shutdown of the web server, which waits for open requests. */
+    @Bean
+    ApplicationListener<ContextClosedEvent> uittoWatchShutdown(UittoNode node, ConfigurableApplicationContext context) {
+        return closed -> {
+            if (closed.getApplicationContext().equals(context)) {
+                WatchShutdown.of(node.system()).requested.complete(true);
+            }
+        };
+    }
+
+    @ConditionalOnClass(name = "org.springframework.web.servlet.DispatcherServlet")
+    static class Mvc {
+        @Bean
+        static SourceAdapters.ForMvc uittoMvcSourceAdapters(ObjectProvider<UittoNode> node) {
+            return new SourceAdapters.ForMvc(() -> node.getObject().system());
+        }
     }
 
     @ConditionalOnClass(name = "org.springframework.transaction.TransactionManager")

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
@@ -48,7 +49,8 @@ final class CallExpansion {
         throw source.run().interrupt(new ProcedureRun.NeedsType(name));
     }
 
-    Expansion run() {
+    /** @param wrapper can observe the reads */
+    Expansion run(UnaryOperator<Reads> wrapper) {
         Procedure<?> procedure;
         try {
             procedure = stored != null ? stored : client.procedures.read(call.procedure());
@@ -62,7 +64,7 @@ final class CallExpansion {
                 throw source.run().interrupt(new ProcedureRun.OutOfTime(thrown(outOfTime())));
             }
         };
-        Reads reads = new StateReads(client, source, writes, this::partOf);
+        Reads reads = wrapper.apply(new StateReads(client, source, writes, this::partOf));
         Expansion expansion;
         try {
             Attempt attempt = new Attempt(client, writes, reads, Set.of(StateReads.VERSION));

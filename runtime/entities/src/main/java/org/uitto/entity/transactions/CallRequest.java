@@ -68,7 +68,7 @@ record CallRequest(
 
     Expansion expand(Source source, KeyOwner owner) {
         TransactionClient client = TransactionClient.ID.apply(source.system());
-        return new CallExpansion(client, this, new TransactionKey(key, fingerprint, owner), source).run();
+        return new CallExpansion(client, this, new TransactionKey(key, fingerprint, owner), source).run(reads -> reads);
     }
 
     @Override

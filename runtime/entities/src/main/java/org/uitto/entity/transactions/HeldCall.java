@@ -1,5 +1,6 @@
 package org.uitto.entity.transactions;
 
+import java.io.NotSerializableException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -45,7 +46,7 @@ final class HeldCall {
      */
     static TransactionOutcome start(TransactionClient client, CallRequest call, ProcedureCall.Source source) {
         Map<String, HeldEntities> held = new LinkedHashMap<>();
-        var hold = new ScanMessage.Hold<>(EntityTypeKey.SLICES);
+        var hold = new ScanMessage.Hold<>(EntityTypeKey.SLICES, false);
         try {
             for (String part : new LinkedHashSet<>(call.parts())) {
                 held.put(part, (HeldEntities) source.read(new InPart(part, hold)));
@@ -82,12 +83,9 @@ final class HeldCall {
         HeldReads reads = new HeldReads(client, writes, run, type -> byType.get(type.name()));
         TransactionOutcome outcome;
         try {
-            Procedure<?> procedure = client.procedures.read(call.procedure());
-            Attempt attempt = new Attempt(client, writes, reads, Set.of(StateReads.VERSION));
-            outcome = new TransactionOutcome.Done(
-                    List.of(), TransactionKey.encode(writes.collect(() -> procedure.run(attempt)), results));
-        } catch (Throwable thrown) {
-            outcome = CallExpansion.thrown(ApplicationExceptionPolicy.contain(thrown));
+            outcome = outcomeOf(client, client.procedures.read(call.procedure()), writes, reads, results);
+        } catch (NotSerializableException e) {
+            outcome = CallExpansion.thrown(e);
         }
         if (run.cause() instanceof ProcedureRun.Failed(RuntimeException failure)) {
             throw failure;
@@ -95,6 +93,18 @@ final class HeldCall {
         return run.cause() instanceof ProcedureRun.NeedsType(String type)
                 ? new TransactionOutcome.NeedsType(type)
                 : outcome;
+    }
+
+    /** Runs a procedure on this thread. The outcome is meaningless if the run was interrupted. */
+    static TransactionOutcome outcomeOf(
+            TransactionClient client, Procedure<?> procedure, WriteSteps writes, Reads reads, ResultCodec results) {
+        try {
+            Attempt attempt = new Attempt(client, writes, reads, Set.of(StateReads.VERSION));
+            return new TransactionOutcome.Done(
+                    List.of(), TransactionKey.encode(writes.collect(() -> procedure.run(attempt)), results));
+        } catch (Throwable thrown) {
+            return CallExpansion.thrown(ApplicationExceptionPolicy.contain(thrown));
+        }
     }
 
     /**

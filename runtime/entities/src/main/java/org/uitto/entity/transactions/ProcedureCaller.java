@@ -8,6 +8,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
@@ -40,13 +41,17 @@ final class ProcedureCaller<R> implements TransactionSender.RequestFactory {
     private final TransactionClient client;
     private final TransactionKey key;
     private final Deadline deadline;
-    private final Procedure<R> procedure;
+    private final Class<?> procedure;
+    private final Supplier<@Nullable EntityTypeKey<?>> firstType;
     private final byte[] bytes;
     private final TransactionCounters.OfProcedure counts;
     private final CompletableFuture<R> result = new CompletableFuture<>();
 
     /** Null for a call. */
     private final @Nullable Consistency level;
+
+    /** Null unless this is a read of a live query, which gets the encoded result. */
+    private final @Nullable LiveRead live;
 
     /** The types whose routes are sent with the request, the first one first. */
     private List<EntityTypeKey<?>> types = List.of();
@@ -63,10 +68,25 @@ final class ProcedureCaller<R> implements TransactionSender.RequestFactory {
         this.client = client;
         this.key = key;
         this.deadline = Deadline.in(client.node.system(), timeout);
-        this.procedure = procedure;
+        this.procedure = procedure.getClass();
+        this.firstType = () -> FirstTypeSearch.run(client, procedure, purpose());
+        this.live = null;
         this.bytes = client.procedures.write(procedure);
         this.level = level;
-        this.counts = client.counters.ofProcedure(procedure.getClass().getName());
+        this.counts = client.counters.ofProcedure(this.procedure.getName());
+    }
+
+    ProcedureCaller(LiveRead live) {
+        LiveQuery.Definition query = live.definition;
+        this.client = query.client();
+        this.key = TransactionKey.NONE;
+        this.deadline = Deadline.in(client.node.system(), query.key().timeout());
+        this.procedure = query.procedure();
+        this.firstType = query::firstType;
+        this.live = live;
+        this.bytes = query.key().procedure().toArrayUnsafe();
+        this.level = Consistency.linearizable();
+        this.counts = client.counters.ofProcedure(procedure.getName());
     }
 
     private WriteSteps.Purpose purpose() {
@@ -74,17 +94,17 @@ final class ProcedureCaller<R> implements TransactionSender.RequestFactory {
     }
 
     private Kind kind() {
-        return new Kind(procedure.getClass(), types.getFirst());
+        return new Kind(procedure, types.getFirst());
     }
 
     CompletionStage<R> start() {
         counts.calls().increment();
-        EntityTypeKey<?> first = FirstTypeSearch.run(client, procedure, purpose());
+        EntityTypeKey<?> first = firstType.get();
         if (first == null) {
             runHere(null);
             return result;
         }
-        types = client.typesOfCalls.getOrDefault(new Kind(procedure.getClass(), first), List.of(first));
+        types = client.typesOfCalls.getOrDefault(new Kind(procedure, first), List.of(first));
         hasEarlierTypes = types.size() > 1;
         if (!key.isPresent()) {
             send();
@@ -152,7 +172,7 @@ final class ProcedureCaller<R> implements TransactionSender.RequestFactory {
         steps.forEach(step -> parts.add(step.part()));
         CallRequest call = new CallRequest(
                 client.callNumbers.incrementAndGet(),
-                procedure.getClass().getName(),
+                procedure.getName(),
                 bytes,
                 level != null,
                 parts,
@@ -160,6 +180,9 @@ final class ProcedureCaller<R> implements TransactionSender.RequestFactory {
                 key.fingerprint(),
                 mark == Transact.NO_MARK ? Transact.OUTDATED_MARK : mark,
                 replyTo);
+        if (live != null) {
+            return live.requestFor(call);
+        }
         return key.isPresent() ? new OwnedCall(call, key.owner()) : call;
     }
 
@@ -208,8 +231,7 @@ final class ProcedureCaller<R> implements TransactionSender.RequestFactory {
             }
             case TransactionOutcome.Running running ->
                 await(
-                        HeldCall.outcomeOf(
-                                client, running, procedure.getClass().getName(), deadline.remaining(), result),
+                        HeldCall.outcomeOf(client, running, procedure.getName(), deadline.remaining(), result),
                         this::onHeldFailure);
             case TransactionOutcome.Fallback(String reason) ->
                 runHere("the replica's release cannot run it: " + reason);
@@ -227,14 +249,19 @@ final class ProcedureCaller<R> implements TransactionSender.RequestFactory {
         if (cause instanceof ChunkReader.Failure scan && scan.isTemporary && hasTimeToRetry()) {
             client.node.schedule(RETRY_DELAY, this::send);
         } else {
-            result.completeExceptionally(
-                    HeldCall.explain(cause, procedure.getClass().getName()));
+            result.completeExceptionally(HeldCall.explain(cause, procedure.getName()));
         }
     }
 
     private void complete(byte[] encoded, List<Object> reply) {
         try {
-            result.complete(TransactionKey.resultOf(encoded, reply, client.results));
+            if (live == null) {
+                result.complete(TransactionKey.resultOf(encoded, reply, client.results));
+            } else if (live.accept(encoded, reply)) {
+                result.complete(null);
+            } else {
+                send();
+            }
         } catch (RuntimeException e) {
             result.completeExceptionally(e);
         }
@@ -287,15 +314,18 @@ final class ProcedureCaller<R> implements TransactionSender.RequestFactory {
             copy = (Procedure<R>) client.procedures.read(bytes);
         } catch (NotSerializableException e) {
             throw new IllegalStateException(
-                    "The procedure " + procedure.getClass().getName()
-                            + " had no effect, because it cannot be read back: " + e.getMessage(),
+                    "The procedure " + procedure.getName() + " had no effect, because it cannot be read back: "
+                            + e.getMessage(),
                     e);
         }
         R value = copy.run(tx);
         if (result.isDone()) {
             throw new CancellationException();
         }
-        var _ = client.sendable(TransactionKey.encode(value, client.results)); // Refuses what a replica would.
+        byte[] encoded = client.sendable(TransactionKey.encode(value, client.results)); // Refuses what a replica would.
+        if (live != null) {
+            live.result = encoded;
+        }
         return value;
     }
 
@@ -306,7 +336,7 @@ final class ProcedureCaller<R> implements TransactionSender.RequestFactory {
                     .on(LOG)
                     .info(
                             "This process runs the procedure {} itself, which is slower and can conflict. That is normal during a rolling update. The cause: {}",
-                            procedure.getClass().getName(),
+                            procedure.getName(),
                             reason);
         }
     }

@@ -33,7 +33,7 @@ final class ScheduledCallRunner implements CallRunner {
         CallExpansion expansion = new CallExpansion(client, request, TransactionKey.NONE, source);
         expansion.writes.calls.startWith(name, call, clock);
         expansion.stored = procedure;
-        return expansion.run();
+        return expansion.run(reads -> reads);
     }
 
     /** Fails rather than lose a field that is not {@code @Removed}. */

@@ -3,6 +3,7 @@ package org.uitto.entity.transactions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -15,12 +16,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.ClusterSharding;
@@ -71,6 +74,9 @@ final class TransactionClient implements Extension {
     /** Leaves most threads of the blocking dispatcher to snapshots and other work. */
     final Semaphore heldCalls = new Semaphore(HeldCall.MAX_RUNNING);
 
+    /** Created for the first live query. */
+    private final AtomicReference<@Nullable Watcher> watcher;
+
     final EntityTurns turns;
     final Executor callbacks;
     private final SizeLimit resultLimit;
@@ -98,6 +104,7 @@ final class TransactionClient implements Extension {
         this.noReplyTo = system.ignoreRef();
         this.callNumbers = new AtomicLong(ThreadLocalRandom.current().nextLong(1L << 40));
         this.typesOfCalls = new ConcurrentHashMap<>();
+        this.watcher = new AtomicReference<>();
         this.turns = new EntityTurns();
         this.onlyLog = Optional.empty();
     }
@@ -119,8 +126,15 @@ final class TransactionClient implements Extension {
         this.noReplyTo = shared.noReplyTo;
         this.callNumbers = shared.callNumbers;
         this.typesOfCalls = shared.typesOfCalls;
+        this.watcher = shared.watcher;
         this.turns = shared.turns;
         this.onlyLog = Optional.of(log);
+    }
+
+    Watcher watcher() {
+        synchronized (watcher) {
+            return Objects.requireNonNull(watcher.updateAndGet(known -> known == null ? new Watcher(this) : known));
+        }
     }
 
     /** Returns the reply-to reference of a step. The leader takes the reply from the handler's effect. */
@@ -207,6 +221,11 @@ final class TransactionClient implements Extension {
                     + " bytes; " + resultLimit.inWords() + ".");
         }
         return result;
+    }
+
+    /** Returns whether an encoded result leaves room for other values in its reply. */
+    boolean fitsIntoHalfOfReply(byte[] result) {
+        return result.length <= resultLimit.maxBytes() / 2;
     }
 
     /** Returns the cause of a failed request that changes nothing. */

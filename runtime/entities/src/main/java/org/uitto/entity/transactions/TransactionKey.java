@@ -121,6 +121,10 @@ record TransactionKey(String key, long fingerprint, KeyOwner owner) {
         return result == null ? new byte[] {NULL} : ViewKeys.concat(new byte[] {VALUE}, codec.write(result));
     }
 
+    static boolean isNull(byte[] encoded) {
+        return encoded[0] == NULL;
+    }
+
     /** Returns what the function of the first call has returned. */
     @SuppressWarnings({"unchecked", "NullAway", "TypeParameterUnusedInFormals"}) // That call had the same fingerprint.
     static <R> R resultOf(byte[] bytes, List<Object> reply, ResultCodec codec) {

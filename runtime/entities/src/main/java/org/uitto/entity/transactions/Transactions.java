@@ -8,8 +8,11 @@ import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
 import org.uitto.entity.internal.routing.EntityNode;
@@ -196,12 +199,32 @@ public final class Transactions {
      * @throws InvalidArgumentException as {@link #call} does, or if this instance has an idempotency key
      */
     public <R> CompletionStage<R> read(Consistency level, Procedure<R> procedure) {
+        requireReadable();
+        return new ProcedureCaller<>(client, TransactionKey.NONE, timeout, procedure, Objects.requireNonNull(level))
+                .start();
+    }
+
+    private void requireReadable() {
         requireNotNested();
         if (idempotency != null) {
             throw new InvalidArgumentException("A read stores nothing, so it cannot have an idempotency key. Use call");
         }
-        return new ProcedureCaller<>(client, TransactionKey.NONE, timeout, procedure, Objects.requireNonNull(level))
-                .start();
+    }
+
+    /**
+     * Streams the results of a procedure that writes nothing: the present one, and then each different one. Each is one
+     * committed moment, and never older than the one before. A slow subscriber can miss results, but never the last.
+     * The stream fails as a {@link #read} does, for a null result, and if its process loses the log's leader; see
+     * {@code docs/guide/live-queries.md}.
+     *
+     * @throws InvalidArgumentException as {@link #read} does
+     */
+    public <R> Source<R, NotUsed> watch(Procedure<R> procedure) {
+        requireReadable();
+        var key = new LiveQuery.Key(
+                ByteString.fromArrayUnsafe(client.procedures.write(procedure)), client.onlyLog, timeout);
+        return Source.fromGraph(new WatchStage<>(new LiveQuery.Definition(
+                key, client, procedure.getClass(), FirstTypeSearch.run(client, procedure, WriteSteps.Purpose.READ))));
     }
 
     /**

@@ -14,6 +14,11 @@ public interface Remoting {
     /** Returns a reference to the actor at {@code path}, which need not exist. */
     <T> ActorRef<T> resolve(String path);
 
+    /** Returns the reference to an actor of this process for a serialized command. A simulation routes its messages over the network. */
+    default <T> ActorRef<T> export(ActorRef<T> actor) {
+        return actor;
+    }
+
     /** Returns whether {@code actor} is in this process. */
     boolean isLocal(ActorRef<?> actor);
 

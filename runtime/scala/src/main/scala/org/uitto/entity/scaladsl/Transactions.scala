@@ -1,7 +1,8 @@
 package org.uitto.entity.scaladsl
 
-import org.apache.pekko.Done
+import org.apache.pekko.{Done, NotUsed}
 import org.apache.pekko.actor.typed.{ActorRef, ActorSystem}
+import org.apache.pekko.stream.scaladsl.Source
 import org.uitto.entity.{transactions => javadsl}
 import org.uitto.entity.records.RecordCommand
 import org.uitto.entity.transactions.Pending
@@ -30,6 +31,9 @@ final class Transactions private (val asJava: javadsl.Transactions) {
 
   /** Runs a procedure that writes nothing on the nearest replica. */
   def read[R](procedure: Procedure[R], level: Consistency = Consistency.linearizable()): Future[R] = asJava.read[R](level, procedure).asScala
+
+  /** Streams the results of a procedure that writes nothing: the present one, and then each different one. */
+  def watch[R](procedure: Procedure[R]): Source[R, NotUsed] = asJava.watch[R](procedure).asScala
 
   /** Commits commands, without blocking. */
   def submit[Reply](function: Writes => Pending[Reply]): Future[Reply] = asJava.submit[Reply](tx => function(new Writes(tx))).asScala

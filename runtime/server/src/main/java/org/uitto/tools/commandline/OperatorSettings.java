@@ -34,7 +34,7 @@ final class OperatorSettings {
     private static final Pattern OF_THE_APPLICATION = Pattern.compile(
             "pekko\\.(actor|extensions|library-extensions|loggers|use-slf4j|coordinated-shutdown|persistence\\.dispatchers|remote\\.deployment"
                     + "|remote\\.artery\\.advanced\\.instruments|persistence\\.[a-z-]+\\.auto-start-[a-z-]+)(\\..*)?"
-                    + "|uitto\\.(event-loop|callback-dispatcher|kryo\\.(?!limits\\.|describe-messages)).*"
+                    + "|uitto\\.(event-loop|callback-dispatcher|watch|kryo\\.(?!limits\\.|describe-messages)).*"
                     + "|.*\\.event-adapter(s|-bindings)\\..*");
 
     private static final Pattern CLASS_NAME = Pattern.compile("(\\w+\\.)+[A-Z][\\w$]*");

@@ -3,7 +3,9 @@ package org.uitto.testkit.entity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -12,7 +14,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.concurrent.internal.StageFailures;
@@ -54,11 +58,15 @@ public final class EntityRun {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
+    /** A lost notice is found by the second check, and the first may have to wait for a retry. */
+    private static final Duration MAX_LIVE_QUERY_DELAY = Duration.ofSeconds(6);
+
     private final EntityTypesCluster cluster;
     private final World world;
     private final SeededRandom random;
     private final List<CompletionStage<?>> submitted = new ArrayList<>();
     private long commandCount;
+    private boolean hasLiveQueries;
     private @Nullable Transactions transactions;
 
     EntityRun(EntityTypesCluster cluster, RunPlan plan) {
@@ -115,6 +123,34 @@ public final class EntityRun {
         return withKey(keyed -> random.chance(FALLBACK_CHANCE)
                 ? keyed.callAsFallback(procedure)
                 : keyed.blocking().call(procedure));
+    }
+
+    /**
+     * Subscribes to a live query until the end of the run, and waits for its first result. It subscribes again after a
+     * fault, as a browser does, and any other failure of the stream fails the run.
+     *
+     * @return an unmodifiable view of the results so far. After {@link #settle}, the last one is current
+     */
+    public <R> List<R> watch(Procedure<R> procedure) {
+        List<R> results = new ArrayList<>();
+        Source<R, NotUsed> source = transactions().watch(procedure);
+        CompletableFuture<Boolean> started = new CompletableFuture<>();
+        var _ = retry(() -> source.runForeach(
+                        result -> {
+                            if (results.isEmpty() || !Objects.deepEquals(result, results.getLast())) {
+                                results.add(result);
+                            }
+                            started.complete(true);
+                        },
+                        cluster.system().system()))
+                .whenComplete((_, failure) -> {
+                    if (failure != null && !started.completeExceptionally(StageFailures.causeOf(failure))) {
+                        world.fail(StageFailures.causeOf(failure));
+                    }
+                });
+        var _ = await(started);
+        hasLiveQueries = true;
+        return Collections.unmodifiableList(results);
     }
 
     /** Like {@link #call}, for the function of {@link Transactions#run}. */
@@ -224,6 +260,9 @@ public final class EntityRun {
                         "The cluster did not settle within " + LIMIT.toSeconds() + " s: " + pending.get());
             }
             world.runFor(RETRY_DELAY);
+        }
+        if (hasLiveQueries) {
+            world.runFor(MAX_LIVE_QUERY_DELAY);
         }
     }
 

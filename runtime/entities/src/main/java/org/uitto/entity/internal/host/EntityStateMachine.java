@@ -251,11 +251,12 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         return switch (command) {
             case ScanMessage.Hold<Command> hold -> {
                 splits.readableUpTo(entities, hold.endSlice());
+                HoldRegistry registry = Objects.requireNonNull(holds);
                 yield Decision.of(
                         entities,
                         List.of(new Step.Reply(
                                 context.system().ignoreRef(),
-                                Objects.requireNonNull(holds).hold(entities))));
+                                hold.isBorrowed() ? registry.borrow(entities) : registry.hold(entities))));
             }
             case ScanMessage.HeldRead<Command> read -> {
                 splits.readableUpTo(entities, read.endSlice());

@@ -156,6 +156,16 @@ public final class HeldReader {
         return new ChunkReader(node, scan, key.name(), ChunkReader.SHORT_SILENCE);
     }
 
+    /** Finds out whether all groups have protocol version 9, which the router then remembers. */
+    public CompletionStage<Boolean> hasNinthVersion(Duration timeout) {
+        return RetryingQuery.run(
+                        router,
+                        timeout,
+                        (layout, deadline) ->
+                                ifSupported(layout, Consistency.linearizable(), deadline, () -> completedFuture(true)))
+                .thenApply(Optional::isPresent);
+    }
+
     /** Runs a read if all groups have protocol version 9. Until that is known, it asks them with a request of version 8. */
     <T> CompletionStage<Optional<T>> ifSupported(
             GroupLayout layout, Consistency level, Deadline deadline, Supplier<CompletionStage<T>> read) {

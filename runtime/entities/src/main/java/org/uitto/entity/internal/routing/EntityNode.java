@@ -196,6 +196,11 @@ public final class EntityNode {
         return raft.get().environment().spawn(behavior, name, Props.empty());
     }
 
+    /** See {@code Remoting.export}. */
+    public <T> ActorRef<T> export(ActorRef<T> actor) {
+        return raft.get().environment().remoting().export(actor);
+    }
+
     /** Leaves a group out of this node's status, readiness and metrics until {@code isInUse} completes. */
     public void hideUntil(String group, CompletionStage<?> isInUse) {
         raft.get().operations().hideUntil(group, isInUse);

@@ -72,6 +72,10 @@ public final class HeldEntities implements AutoCloseable {
         return contents().records().table().count();
     }
 
+    public boolean isReleased() {
+        return contents == null;
+    }
+
     /** Keeps the state from being released as idle. Throws if it has been released. */
     private void requireHeld() {
         var _ = contents();

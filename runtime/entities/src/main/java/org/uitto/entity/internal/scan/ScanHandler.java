@@ -49,7 +49,7 @@ public record ScanHandler(StateMachineContext context, EntityNode node) {
         List<HeldEntities> held = new ArrayList<>();
         try {
             for (Selection each : request.selections()) {
-                held.add((HeldEntities) parts.apply(each.group(), new Hold<>(each.endSlice())));
+                held.add((HeldEntities) parts.apply(each.group(), new Hold<>(each.endSlice(), false)));
             }
             if (request.format() == ScanMessage.Format.RECORDS
                     && !held.stream().allMatch(each -> each.type().hasRecords())) {

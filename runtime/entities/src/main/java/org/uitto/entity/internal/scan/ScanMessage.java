@@ -137,8 +137,12 @@ public interface ScanMessage {
     record OpenInLog<Command>(Open<Command> request, BiFunction<String, Object, Object> parts)
             implements EntityCommand<Command> {}
 
-    /** Makes a group reply with its {@link HeldEntities}, if it owns the slices before {@code endSlice}. Never sent. */
-    record Hold<Command>(int endSlice) implements EntityCommand<Command> {}
+    /**
+     * Makes a group reply with its {@link HeldEntities}, if it owns the slices before {@code endSlice}. Never sent.
+     *
+     * @param isBorrowed see {@link HoldRegistry#borrow}
+     */
+    record Hold<Command>(int endSlice, boolean isBorrowed) implements EntityCommand<Command> {}
 
     /**
      * The reply to {@link Open}.

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -51,10 +52,10 @@ public final class Scanner {
     private boolean hasHeartbeats;
     private int silentSeconds;
 
-    private Scanner(ActorSystem<?> system, ChunkWriter writer) {
+    private Scanner(ActorSystem<?> system, ChunkWriter writer, CompletableFuture<?> ready) {
         this.system = system;
         this.writer = writer;
-        chunks.put(-1L, CompletableFuture.completedFuture(Chunk.of(Status.PENDING, "", 0)));
+        chunks.put(-1L, ready.handle((_, _) -> Chunk.of(Status.PENDING, "", 0)));
     }
 
     /**
@@ -72,19 +73,32 @@ public final class Scanner {
         return start(node, new ChunkWriter(node.system(), held, 1, result), 0);
     }
 
+    /** Starts a scan whose only page is the result of a computation that has started. It cancels that when it stops. */
+    public static <T> Opened ofLaterResult(EntityNode node, CompletableFuture<T> result, Function<T, byte[]> encoder) {
+        ChunkWriter.Pages page =
+                (_, _) -> new Chunk(Status.FOUND, "", 0, encoder.apply(result.join()), End.SELECTION, 0, List.of());
+        return start(node, new ChunkWriter(node.system(), List.of(), 1, page), 0, result);
+    }
+
     static Opened start(EntityNode node, ChunkWriter writer, long timeMillis) {
+        return start(node, writer, timeMillis, CompletableFuture.completedFuture(true));
+    }
+
+    /** @param ready precedes the first chunk */
+    private static Opened start(EntityNode node, ChunkWriter writer, long timeMillis, CompletableFuture<?> ready) {
         ActorSystem<?> system = node.system();
         String secret =
                 OperatorAccess.get(system).isRequired() ? UUID.randomUUID().toString() : "";
         Behavior<Fetch> behavior = Behaviors.setup(context -> {
             context.setReceiveTimeout(Duration.ofSeconds(1), new Fetch(Fetch.SILENCE, secret, system.ignoreRef()));
-            Scanner scanner = new Scanner(system, writer);
+            Scanner scanner = new Scanner(system, writer, ready);
             return Behaviors.receive(Fetch.class)
                     .onMessage(Fetch.class, fetch -> !fetch.secret().equals(secret), _ -> Behaviors.unhandled())
                     .onMessage(Fetch.class, fetch -> fetch.number() == Fetch.CLOSE, _ -> Behaviors.stopped())
                     .onMessage(Fetch.class, fetch -> fetch.number() == Fetch.SILENCE, _ -> scanner.onSilence())
                     .onMessage(Fetch.class, scanner::onFetch)
                     .onSignal(PostStop.class, _ -> {
+                        ready.cancel(false);
                         writer.close();
                         return Behaviors.same();
                     })

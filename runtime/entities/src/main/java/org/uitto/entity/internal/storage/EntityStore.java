@@ -167,8 +167,8 @@ public final class EntityStore implements StateStore<EntityTable> {
         if (store != null && isRolledOut) {
             store.rewrites.allow();
         }
-        if (trimmed.lastChange() != null) {
-            trimmed.lastChange().reader.onCommitted(trimmed);
+        if (trimmed.chain() != null) {
+            trimmed.chain().reader.onCommitted(trimmed);
         }
         return trimmed;
     }

@@ -15,6 +15,7 @@ import org.uitto.entity.EntityPage;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.layout.GroupLayout;
 import org.uitto.entity.internal.layout.SliceRange;
+import org.uitto.entity.internal.live.ReadSets;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.FailedEntities.Failure;
@@ -56,7 +57,7 @@ public final class EntityTable extends Entities implements StoredValues {
 
     private final SplitState splitState;
 
-    /** Null unless the type has views, and this is a state of a replica. Not stored or compared. */
+    /** Null unless this is a state of a replica. Not stored or compared. */
     private final @Nullable RecordChange lastChange;
 
     private EntityTable(
@@ -201,8 +202,14 @@ public final class EntityTable extends Entities implements StoredValues {
         return lastChange == null ? null : new RecordChange(lastChange, entityId, before, after);
     }
 
+    /** Like {@link #chain}, but null for a type without views. */
     @Nullable
     public RecordChange lastChange() {
+        return lastChange == null || lastChange.reader instanceof ReadSets ? null : lastChange;
+    }
+
+    /** Returns the latest link of the changes; null unless this is a state of a replica. */
+    public @Nullable RecordChange chain() {
         return lastChange;
     }
 

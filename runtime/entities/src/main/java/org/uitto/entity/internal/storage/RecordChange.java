@@ -1,15 +1,18 @@
 package org.uitto.entity.internal.storage;
 
 import org.jspecify.annotations.Nullable;
+import org.uitto.entity.internal.live.ReadSets;
 
 /**
- * A link in the chain of the records that have changed between the committed {@link EntityTable} and a later version of it. Only a type
- * with views has one. Its {@link Reader} consumes the links as their versions are committed, on the replica's thread.
+ * A link in the chain of the records that have changed between the committed {@link EntityTable} and a later version of it. Only a
+ * replica has one. Its {@link Reader} consumes the links as their versions are committed, on the replica's thread.
  */
 public final class RecordChange {
-    /** The rows of the views that follow one chain. */
+    /** The views and the read sets that follow one chain. */
     public interface Reader {
         void onCommitted(EntityTable table);
+
+        ReadSets readSets();
     }
 
     public final Reader reader;
@@ -40,5 +43,12 @@ public final class RecordChange {
         this.replaced = replaced;
         this.record = record;
         this.previous = previous;
+    }
+
+    /** Releases the records and the earlier links. */
+    public void consume() {
+        previous = null;
+        record = null;
+        replaced = null;
     }
 }

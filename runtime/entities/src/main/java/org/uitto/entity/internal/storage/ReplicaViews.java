@@ -9,7 +9,7 @@ import org.uitto.replicated.internal.machine.StateStore;
 public interface ReplicaViews {
     DiskViews onDisk(DiskStore store);
 
-    /** Returns {@code table}, which replaces the committed state, with the start of a chain of {@link RecordChange}s if there are views. */
+    /** Returns {@code table}, which replaces the committed state, with the start of a chain of {@link RecordChange}s if there is a replica. */
     EntityTable follow(EntityTable table);
 
     List<ViewStatus> statuses();

@@ -67,6 +67,9 @@ public interface ProcedureCall {
         /** Returns whether the procedure runs on another thread, only to find out what the disk store has to load. */
         boolean isRehearsal();
 
+        /** Returns the objects of the replica. Only for a read, and not in a rehearsal. */
+        ReplicaLocals replica();
+
         /** Returns the state of a part. */
         Object stateOf(String part);
 

@@ -35,6 +35,8 @@ public final class TransactionCounters implements Extension {
      */
     public record OfProcedure(LongAdder calls, LongAdder fallbacks, LongAdder nanos, LongAdder blockingReads) {}
 
+    public final LiveQueryCounters liveQueries = new LiveQueryCounters();
+
     private final Map<String, Counts> byLog = new ConcurrentHashMap<>();
     private final Map<String, OfProcedure> byProcedure = new ConcurrentHashMap<>();
 

@@ -115,7 +115,7 @@ public sealed interface TransactionOutcome extends Compound {
         }
     }
 
-    /** A procedure runs on a held state, and the caller gets its outcome from {@code scan}. */
+    /** A procedure runs on a held state, and the caller gets its outcome from {@code scan}. A replica awaits a {@code DeferredReply} itself. */
     record Running(Object scan) implements TransactionOutcome {
         @Override
         public Header header() {

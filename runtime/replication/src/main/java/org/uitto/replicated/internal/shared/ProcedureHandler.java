@@ -32,6 +32,7 @@ import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.part.LeaderCall;
 import org.uitto.replicated.internal.part.ProcedureCall;
 import org.uitto.replicated.internal.part.ProcedureRun;
+import org.uitto.replicated.internal.part.ReplicaLocals;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.part.TransactionCounters;
 import org.uitto.replicated.internal.part.TransactionOutcome;
@@ -61,6 +62,7 @@ final class ProcedureHandler implements CallHandler<SharedState> {
     private final StateStore.Setup setup;
     private final TransactionCounters counters;
     private final Platform platform;
+    private final ReplicaLocals locals;
 
     ProcedureHandler(
             SharedStateMachine machine,
@@ -80,6 +82,7 @@ final class ProcedureHandler implements CallHandler<SharedState> {
         this.setup = Objects.requireNonNull(context.storage());
         this.counters = TransactionCounters.of(context.system());
         this.platform = Platform.of(context.system());
+        this.locals = new ReplicaLocals(context.system(), setup.group(), setup.replica());
     }
 
     @Override
@@ -153,10 +156,17 @@ final class ProcedureHandler implements CallHandler<SharedState> {
         return answer(state, call, new DeferredReply(read(state, call, 0)));
     }
 
+    Decision<Object, SharedState> read(SharedState state, ReplicaLocals.Read read) {
+        return Decision.of(state, List.of(new Step.Reply(read.replyTo().unsafeUpcast(), read.serve(locals))));
+    }
+
     private CompletionStage<Object> read(SharedState state, ProcedureCall call, int loadCount) {
         Result result = new Run(state, call, null, loadCount).result();
         if (result instanceof Expanded expanded) {
-            return completedFuture(replyWithoutRequest((ExpandedCall) expanded.command()));
+            TransactionOutcome reply = replyWithoutRequest((ExpandedCall) expanded.command());
+            return reply instanceof TransactionOutcome.Running(DeferredReply later)
+                    ? later.result().thenApply(outcome -> outcome)
+                    : completedFuture(reply);
         }
         CompletableFuture<Boolean> loaded = new CompletableFuture<>();
         ((Unloaded) result)
@@ -331,6 +341,14 @@ final class ProcedureHandler implements CallHandler<SharedState> {
         @Override
         public boolean isRehearsal() {
             return false;
+        }
+
+        @Override
+        public ReplicaLocals replica() {
+            if (isBusy != null) {
+                throw fail(new RejectionException(Rejection.of("A live query must be sent as a read.")));
+            }
+            return locals;
         }
 
         @Override

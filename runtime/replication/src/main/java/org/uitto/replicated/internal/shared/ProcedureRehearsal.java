@@ -7,6 +7,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.part.ProcedureCall;
 import org.uitto.replicated.internal.part.ProcedureRun;
+import org.uitto.replicated.internal.part.ReplicaLocals;
 
 /**
  * Runs a procedure on a reader thread of the disk store, only to find out what it reads. The store may be newer than
@@ -56,6 +57,11 @@ final class ProcedureRehearsal implements ProcedureCall.Source {
     @Override
     public boolean isRehearsal() {
         return true;
+    }
+
+    @Override
+    public ReplicaLocals replica() {
+        throw new IllegalStateException("A rehearsal does not run on the replica's thread");
     }
 
     @Override

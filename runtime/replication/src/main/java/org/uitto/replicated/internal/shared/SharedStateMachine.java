@@ -28,6 +28,7 @@ import org.uitto.replicated.internal.messaging.MessageCommand;
 import org.uitto.replicated.internal.part.CallHandler;
 import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.part.ProcedureCall;
+import org.uitto.replicated.internal.part.ReplicaLocals;
 import org.uitto.replicated.internal.part.ResultSources;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.part.UnreadEvent;
@@ -259,6 +260,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
     public Decision<Object, SharedState> read(SharedState state, Object command) {
         return switch (command) {
             case InPart inPart -> readPart(state, inPart);
+            case ReplicaLocals.Read read -> procedures.read(state, read);
             case ProcedureCall call -> procedures.read(state, call);
             case LogCommand.GetParts query -> CatalogHandler.decide(state, List.of(), query.replyTo());
             case MessageCommand.GetStatus query -> scheduled.read(state, query);

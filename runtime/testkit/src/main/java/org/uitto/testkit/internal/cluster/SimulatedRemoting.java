@@ -45,6 +45,26 @@ final class SimulatedRemoting implements Remoting {
         return Adapter.toTyped(at(path).heldBy(process));
     }
 
+    /** A deserialized reference is local, so this one finds out which node uses it. */
+    @Override
+    public <T> ActorRef<T> export(ActorRef<T> actor) {
+        ActorPath path = provider().tempPath();
+        var exported = new EmptyLocalActorRef(
+                provider(), path, Adapter.toClassic(process.system()).eventStream()) {
+            @Override
+            public void $bang(Object message, org.apache.pekko.actor.ActorRef sender) {
+                SimulatedProcess from = cluster.world()
+                        .runningNode()
+                        .flatMap(cluster::processOf)
+                        .orElse(process);
+                new RemoteRef(path, from, process.id(), _ -> Optional.of(Adapter.toClassic(actor)))
+                        .tell(message, sender);
+            }
+        };
+        provider().registerTempActor(exported, path);
+        return Adapter.toTyped(exported);
+    }
+
     @Override
     public boolean isLocal(ActorRef<?> actor) {
         return !(Adapter.toClassic(actor) instanceof RemoteRef);

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.live.ReadSets;
 import org.uitto.entity.internal.storage.DiskStore;
 import org.uitto.entity.internal.storage.DiskViews;
 import org.uitto.entity.internal.storage.EntityStore;
@@ -25,6 +26,9 @@ public final class IndexedViews implements ReplicaViews {
     /** That of the latest state; null for a type without views. */
     private volatile @Nullable ViewIndex index;
 
+    /** Those of the latest state. */
+    private ReadSets readSets = new ReadSets();
+
     public IndexedViews(EntityTypeKey<?> key, StateMachineContext context, EntityStore.Host host, ViewFunctions views) {
         this.key = key;
         this.context = context;
@@ -39,16 +43,21 @@ public final class IndexedViews implements ReplicaViews {
 
     @Override
     public EntityTable follow(EntityTable table) {
-        if (views.views().isEmpty() || context.storage() == null) {
+        if (context.storage() == null) {
             return table;
         }
         close();
-        index = new ViewIndex(key, views, context, host, table);
+        readSets = new ReadSets();
+        if (views.views().isEmpty()) {
+            return table.trackedFrom(new RecordChange(readSets));
+        }
+        index = new ViewIndex(key, views, context, host, table, readSets);
         return table.trackedFrom(new RecordChange(index));
     }
 
     @Override
     public void close() {
+        readSets.onAnyChange();
         if (index != null) {
             index.close();
         }

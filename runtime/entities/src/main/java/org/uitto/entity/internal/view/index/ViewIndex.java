@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.internal.layout.SliceRange;
+import org.uitto.entity.internal.live.ReadSets;
 import org.uitto.entity.internal.storage.DiskStore;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityStore;
@@ -60,6 +61,7 @@ public final class ViewIndex implements RecordChange.Reader {
     final List<ViewState> views;
     private final StoredValue noValue;
     private final ServedRowCheck servedRows;
+    private final ReadSets readSets;
 
     /** Null until the group has protocol version 5, and after {@link #close}. */
     private @Nullable ViewBuilder builder;
@@ -82,7 +84,9 @@ public final class ViewIndex implements RecordChange.Reader {
             ViewFunctions functions,
             StateMachineContext context,
             EntityStore.Host host,
-            EntityTable initial) {
+            EntityTable initial,
+            ReadSets readSets) {
+        this.readSets = readSets;
         this.key = key;
         this.functions = functions;
         this.context = context;
@@ -117,11 +121,17 @@ public final class ViewIndex implements RecordChange.Reader {
         views.stream().filter(view -> built.contains(view.keys)).forEach(view -> view.wasBuilt = true);
     }
 
+    @Override
+    public ReadSets readSets() {
+        return readSets;
+    }
+
     /** Catches up with the committed state. */
     @Override
     public void onCommitted(EntityTable table) {
         boolean isCut = !table.rangeOrAll().equals(committed.rangeOrAll());
         committed = table;
+        readSets.onChanges(table, functions);
         consumeChanges(isCut);
         uncommitted.onCommitted(Objects.requireNonNull(table.lastChange()));
         if (builder == null && context.hasFifthVersion()) {
@@ -167,9 +177,7 @@ public final class ViewIndex implements RecordChange.Reader {
                     && !isLeftToBuilder(change.entityId)) {
                 putChange(change.entityId, change.record);
             }
-            change.previous = null;
-            change.record = null;
-            change.replaced = null;
+            change.consume();
             change = previous;
         }
     }

@@ -33,7 +33,7 @@ import org.uitto.node.internal.ArteryRemoting;
 @Tag("thorough")
 class InitialVersionTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final String PINNED = "uitto.raft.initial-protocol-version = 3\n";
+    private static final String PINNED = "uitto.raft.initial-protocol-version = 8\n";
 
     private LoopbackCluster cluster = clusterOf("a");
 
@@ -94,10 +94,10 @@ class InitialVersionTest {
     @Test
     void aNewGroupFollowsItsClusterBeforeAndAfterAnUpgrade() {
         restart("a", PINNED + disk("a"));
-        assertEquals(3, start("first", "a"));
+        assertEquals(8, start("first", "a"));
 
         restart("a", disk("a"));
-        assertEquals(3, start("before", "a"));
+        assertEquals(8, start("before", "a"));
 
         Raft.get(cluster.system("a"))
                 .operations()
@@ -112,12 +112,12 @@ class InitialVersionTest {
         cluster = clusterOf("a", "b");
         restart("a", disk("a"));
         restart("b", PINNED + disk("b"));
-        assertEquals(3, start("first", "a", "b"), "one pinned member is enough");
+        assertEquals(8, start("first", "a", "b"), "one pinned member is enough");
 
         restart("a", disk("a"));
         restart("b", disk("empty"));
 
-        assertEquals(3, start("second", "b"));
+        assertEquals(8, start("second", "b"));
     }
 
     /** Like the data of an earlier release, restored data has logs but no record of the cluster's version. */
@@ -137,9 +137,9 @@ class InitialVersionTest {
         Restore.to(cluster.settingsOf("a", disk("restored")), BackupChain.endingWith(backup));
         restart("a", disk("restored"));
 
-        assertEquals(3, start("early", "a"));
-        assertEquals(3, start("first", "a"));
-        assertEquals(3, start("late", "a"));
+        assertEquals(8, start("early", "a"));
+        assertEquals(8, start("first", "a"));
+        assertEquals(8, start("late", "a"));
     }
 
     @Test

@@ -103,24 +103,6 @@ class LargeStateTest {
         assertSurvivesRestartTransferAndRestore((2L << 30) / LargeStateBehavior.BLOCK_BYTES + 100);
     }
 
-    @Test
-    void theFirstVersionLimitsTheSizeOfSnapshots() {
-        try (LoopbackCluster cluster =
-                new LoopbackCluster(ConfigFactory.parseString(LoopbackCluster.FIRST_VERSION + SETTINGS), "a")) {
-            ActorSystem<Void> node = start(cluster, "a");
-            Operations operations = Raft.get(node).operations();
-            grow(node, 199);
-            SnapshotOutcome refused = joined(operations.takeSnapshot(NAME, cluster.contact("a"), TIMEOUT));
-            assertTrue(refused.trouble().orElse("").contains("max-message-bytes"), refused::toString);
-
-            change(operations, MembershipChange.NONE.agreeingOn(2));
-            grow(node, 1);
-
-            SnapshotOutcome taken = joined(operations.takeSnapshot(NAME, cluster.contact("a"), TIMEOUT));
-            assertEquals(SnapshotOutcome.Result.TAKEN, taken.result(), taken::toString);
-        }
-    }
-
     private void assertSurvivesRestartTransferAndRestore(long blocks) throws IOException {
         Path backup = folder.resolve("backup");
         try (LoopbackCluster cluster =

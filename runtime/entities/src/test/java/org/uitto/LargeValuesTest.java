@@ -30,9 +30,7 @@ import org.uitto.backup.BackupReport;
 import org.uitto.backup.Backups.Wanted;
 import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
-import org.uitto.log.MembershipChange;
 import org.uitto.replicated.Consistency;
-import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicationException;
 
 /**
@@ -95,22 +93,13 @@ class LargeValuesTest {
     @Test
     void replicatesAndReadsLargeValuesAlongsideSmallCommands() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(
-                ConfigFactory.parseString(
-                        LoopbackCluster.FIRST_VERSION + LoopbackCluster.UNHURRIED + LargeValueStore.REGISTRATIONS),
+                ConfigFactory.parseString(LoopbackCluster.UNHURRIED + LargeValueStore.REGISTRATIONS),
                 NODES.toArray(String[]::new))) {
             NODES.forEach(node -> startNode(cluster, node));
             ActorSystem<Void> client = cluster.startClient("client");
             ActorRef<LargeValueStore.Command> shelf = Raft.get(client).ref(LargeValueStore.Command.class, "shelf");
-            assertTrue(refusal(put(client, 1)).contains("131072 are allowed (uitto.proxy.max-command-bytes)"));
-
-            MembershipOutcome agreed = joined(
-                    Raft.get(client).operations().changeMembers("shelf", MembershipChange.NONE.agreeingOn(2), TIMEOUT));
-            assertEquals(MembershipOutcome.Result.DONE, agreed.result());
             TestProbe<Object> probe = TestProbe.create(client);
-            probe.awaitAssert(TIMEOUT, () -> {
-                assertEquals(LARGE, joined(put(client, 1))); // Clients learn of the new version slightly later.
-                return null;
-            });
+            assertEquals(LARGE, joined(put(client, 1)));
 
             AtomicBoolean isOver = new AtomicBoolean();
             AtomicInteger counted = new AtomicInteger();

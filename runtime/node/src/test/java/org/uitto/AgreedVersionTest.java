@@ -67,14 +67,14 @@ class AgreedVersionTest {
 
     @Tag("thorough")
     @Test
-    void messagesEmbedTheirSchemaOnceTheGroupHasAgreed() throws Exception {
+    void allMembersAgreeAndOnlyTheirMessagesEmbedSchemas() throws Exception {
         try (LoopbackCluster cluster = new LoopbackCluster(
                 ConfigFactory.parseString(
-                        LoopbackCluster.FIRST_VERSION + "uitto.log.journal = \"pekko.persistence.journal.inmem\""),
+                        LoopbackCluster.BEFORE_UPGRADE + "uitto.log.journal = \"pekko.persistence.journal.inmem\""),
                 NODES.toArray(String[]::new))) {
             NODES.forEach(node -> Raft.get(cluster.startNode(node)).start(ReplicatedActor.of("one", Counter::new)));
             ActorSystem<Void> client = cluster.startClient("client");
-            int before = messageBytes(cluster.system("a"));
+            int before = messageBytes(client);
 
             MembershipOutcome tooFar = agree(client, ProtocolVersion.PRESENT + 1, TIMEOUT);
             assertEquals(Result.REFUSED, tooFar.result());

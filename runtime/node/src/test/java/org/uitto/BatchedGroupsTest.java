@@ -13,10 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
-import org.uitto.replicated.MembershipOutcome;
 
 /** Tests several groups that receive small batches of commands at the same time. */
 @Tag("thorough")
@@ -48,26 +45,12 @@ class BatchedGroupsTest extends LoopbackGroups {
         sentCount += COMMANDS;
     }
 
-    private void upgradeAll() {
-        MembershipChange upgrade = MembershipChange.NONE.agreeingOn(ProtocolVersion.THIRD);
-        for (String group : GROUPS) {
-            MembershipOutcome outcome = raft("a")
-                    .operations()
-                    .changeMembers(group, upgrade, TIMEOUT)
-                    .toCompletableFuture()
-                    .join();
-            assertEquals(MembershipOutcome.Result.DONE, outcome.result());
-        }
-    }
-
     @Test
-    void commandsKeepTheirOrderAcrossTheUpgradeAndARestart() throws Exception {
+    void commandsKeepTheirOrderAcrossARestart() throws Exception {
         GROUPS.forEach(this::startCounter);
         cluster.startClient("client");
         incrementAll("client", () -> {});
 
-        incrementAll("client", this::upgradeAll);
-        incrementAll("client", () -> {});
         cluster.stop("c");
         incrementAll("a", () -> cluster.startNode("c"));
         GROUPS.forEach(this::startCounter);

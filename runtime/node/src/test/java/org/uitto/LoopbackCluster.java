@@ -31,8 +31,8 @@ public final class LoopbackCluster implements AutoCloseable {
      */
     public static final String UNHURRIED = "uitto.raft.election-timeout { min = 3 s, max = 5 s }\n";
 
-    /** Settings for tests of the oldest formats, or of an upgrade. */
-    public static final String FIRST_VERSION = "uitto.raft.initial-protocol-version = 1\n";
+    /** Settings for tests of an upgrade. */
+    public static final String BEFORE_UPGRADE = "uitto.raft.initial-protocol-version = 8\n";
 
     /** A single node cannot lose its leadership, so the timeout only delays its first election. */
     private static final String ALONE = "uitto.raft.election-timeout { min = 400 ms, max = 600 ms }";
@@ -95,7 +95,12 @@ public final class LoopbackCluster implements AutoCloseable {
     }
 
     public ActorSystem<Void> startClient(String name) {
-        return start(name, "pekko.remote.artery.canonical.port = 0");
+        return startClient(name, "");
+    }
+
+    /** Starts a client whose {@code own} settings override the shared ones. */
+    public ActorSystem<Void> startClient(String name, String own) {
+        return start(name, own + "\npekko.remote.artery.canonical.port = 0");
     }
 
     /** Returns the complete configuration of an initial member. */

@@ -31,6 +31,7 @@ import org.uitto.health.Live;
 import org.uitto.health.Ready;
 import org.uitto.internal.testing.OneNode;
 import org.uitto.log.MembershipChange;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.Consistency;
 import org.uitto.samples.accounts.Account;
 import org.uitto.samples.accounts.Teller;
@@ -111,7 +112,8 @@ class CommonPoolUnusedTest {
             get(new Live(system.classicSystem()).get());
             get(new Ready(system.classicSystem()).get());
             get(operations.statuses(TIMEOUT));
-            get(operations.changeMembers(groups.getFirst(), MembershipChange.NONE.agreeingOn(2), TIMEOUT));
+            get(operations.changeMembers(
+                    groups.getFirst(), MembershipChange.NONE.agreeingOn(ProtocolVersion.PRESENT), TIMEOUT));
             get(operations
                     .backups()
                     .make(new Backups.Wanted(groups, folder.resolve("backup"), Optional.empty(), TIMEOUT)));

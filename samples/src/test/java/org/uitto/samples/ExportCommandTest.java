@@ -483,16 +483,4 @@ class ExportCommandTest {
     private CommandRun query(String arguments) {
         return run(("query Note " + arguments).split(" ", -1));
     }
-
-    @Test
-    void onlyAnExportNeedsTheFifthVersion() throws IOException {
-        start(KRYO + "uitto.raft.initial-protocol-version = 4, uitto.entities.shared-log = none", "a");
-        write(List.of("one"), "hello");
-
-        CommandRun refused = run("export", "Note");
-
-        assertEquals(1, refused.exitCode());
-        assertTrue(refused.err().contains("uitto upgrade"), refused::err);
-        assertEquals(List.of("1"), column(run("count", "Note", "--json"), "/count"));
-    }
 }

@@ -47,7 +47,7 @@ class JsonOutputTest {
     static void start() throws IOException {
         node = NodeInThisProcess.start(
                 folder,
-                ConfigFactory.parseString("uitto.raft.initial-protocol-version = 1")
+                ConfigFactory.parseString("uitto.raft.initial-protocol-version = 8")
                         .withFallback(OneNode.settings(folder, LoopbackPorts.one())));
     }
 
@@ -251,7 +251,7 @@ class JsonOutputTest {
     void upgradeReportsTheAgreedVersion() throws IOException {
         JsonNode preview = read("upgrade", run("upgrade", "--json")).getFirst();
         assertEquals("preview", result(preview));
-        assertEquals(1, preview.get("agreed_version").asInt());
+        assertEquals(8, preview.get("agreed_version").asInt());
 
         for (String when : List.of("at first", "again")) {
             JsonNode done = read("upgrade", run("upgrade", "--yes", "--json")).getFirst();

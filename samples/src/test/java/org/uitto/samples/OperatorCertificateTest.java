@@ -67,6 +67,7 @@ import org.uitto.log.GroupId;
 import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.node.Members;
 import org.uitto.recovery.RecoveryMessage.Identify;
 import org.uitto.recovery.RecoveryMessage.Outcome;
@@ -211,7 +212,9 @@ class OperatorCertificateTest {
                 assertThrows(CompletionException.class, () -> backup(client)).toString();
         assertTrue(denied.contains("the certificate CN=client lacks OU=uitto-operator"), denied);
         assertTrue(change(client, adding).reason().contains(NEEDS));
-        assertTrue(change(a, MembershipChange.NONE.agreeingOn(2)).reason().contains("CN=node lacks"));
+        assertTrue(change(a, MembershipChange.NONE.agreeingOn(ProtocolVersion.PRESENT))
+                .reason()
+                .contains("CN=node lacks"));
 
         CompletableFuture<Extent> plain =
                 askDirectly(client, BackupSource.NAME, Extent.class, replyTo -> new GetExtent(COUNTER, replyTo));
@@ -275,7 +278,9 @@ class OperatorCertificateTest {
         assertFalse(ofClient.isDone() && !ofClient.isCompletedExceptionally());
         // While the counter elects a leader, the refusal names that instead.
         await().atMost(TIMEOUT).untilAsserted(() -> assertRefused(operations(b).retire("old", TIMEOUT)));
-        assertTrue(change(b, MembershipChange.NONE.agreeingOn(2)).reason().contains(NEEDS));
+        assertTrue(change(b, MembershipChange.NONE.agreeingOn(ProtocolVersion.PRESENT))
+                .reason()
+                .contains(NEEDS));
     }
 
     private Optional<String> retirementRefusal(ActorSystem<?> from, RetirementMessage.Step step) {

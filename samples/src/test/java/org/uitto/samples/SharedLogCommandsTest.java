@@ -30,6 +30,8 @@ import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.records.RecordBehavior;
+import org.uitto.kryo.KryoSerializable;
 import org.uitto.laboratory.demo.Browser;
 import org.uitto.metrics.UittoMetrics;
 import org.uitto.replicated.MessageStatus;
@@ -193,21 +195,35 @@ class SharedLogCommandsTest {
         assertFalse(assertRuns("messages", 0, "entities-Cart").contains("Old"));
     }
 
+    record Note(String text) implements KryoSerializable {}
+
     @Test
     void statusSaysWhyANewTypeWaits() throws IOException {
-        ActorSystem<Void> node = stopLater(ActorSystems.start(
-                ActorSystems.load(configure("uitto.raft.initial-protocol-version = 6")), Behaviors.empty()));
-
+        String second = "127.0.0.1:" + LoopbackPorts.one();
+        Path settings = configure("uitto.members.b = \"" + second + "\"");
+        ActorSystem<Void> node = stopLater(ActorSystems.start(ActorSystems.load(settings), Behaviors.empty()));
+        ActorSystem<Void> other = stopLater(ActorSystems.start(
+                ActorSystems.load(Files.writeString(
+                        folder.resolve("b.conf"),
+                        Files.readString(settings)
+                                + "\nuitto { node = b, data-directory = \"%s\" }".formatted(folder.resolve("b")))),
+                Behaviors.empty()));
+        List.of(node, other)
+                .forEach(each -> ClusterSharding.get(each)
+                        .init(Entity.of(
+                                RecordBehavior.<Note>typeKey("Note"),
+                                context -> new RecordBehavior<Note>(context) {})));
+        awaitStates(node, Map.of("Note", "running"));
         ClusterSharding.get(node).init(Entity.of(Order.KEY, context -> new Order(context.getEntityId())));
-        awaitStates(node, Map.of("Order", "waiting"));
 
-        String reason =
-                "entities-Order is not added to shared-main yet, so its commands wait: a shared log needs protocol version 7, and shared-main uses version 6";
+        awaitStates(node, Map.of("Note", "running", "Order", "waiting"));
+        String reason = "entities-Order is not added to shared-main yet, so its commands wait: the node at " + second
+                + " has not initialized it";
         waitAtMost(TIMEOUT).untilAsserted(() -> assertRuns("status", 0, reason));
         assertRuns("count Order", 1, reason);
 
-        assertRuns("upgrade --yes", 0);
-        awaitStates(node, Map.of("Order", "running"));
+        ClusterSharding.get(other).init(Entity.of(Order.KEY, context -> new Order(context.getEntityId())));
+        awaitStates(node, Map.of("Note", "running", "Order", "running"));
         assertFalse(assertRuns("status", 0, "  entities-Order").contains("is not added"));
     }
 

@@ -29,6 +29,7 @@ import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 import org.uitto.backup.Backups.Wanted;
 import org.uitto.log.MembershipChange;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.role.GroupStatus;
@@ -79,7 +80,7 @@ class BackupTest {
         Path second = folder.resolve("second");
         Path third = folder.resolve("third");
         try (LoopbackCluster old =
-                new LoopbackCluster(ConfigFactory.parseString(LoopbackCluster.FIRST_VERSION + SETTINGS), "a")) {
+                new LoopbackCluster(ConfigFactory.parseString(LoopbackCluster.BEFORE_UPGRADE + SETTINGS), "a")) {
             start(old, "a");
             ActorSystem<Void> client = old.startClient("client");
             ask(client, "one", replyTo -> new Counter.Increment(5, replyTo));
@@ -92,7 +93,8 @@ class BackupTest {
                     MembershipOutcome.Result.DONE,
                     joined(Raft.get(client)
                                     .operations()
-                                    .changeMembers("one", MembershipChange.NONE.agreeingOn(2), TIMEOUT))
+                                    .changeMembers(
+                                            "one", MembershipChange.NONE.agreeingOn(ProtocolVersion.PRESENT), TIMEOUT))
                             .result());
             ask(client, "one", replyTo -> new Counter.Increment(7, replyTo));
             ask(client, "two", replyTo -> new Counter.Increment(1, replyTo));
@@ -142,7 +144,7 @@ class BackupTest {
                     status.term() > 1_000_000 && status.lastLog().index() > 10_000,
                     "no term or index known to clients of the former cluster is reused");
             assertEquals(
-                    2,
+                    ProtocolVersion.PRESENT,
                     status.configuration().version(),
                     "the agreed protocol version still applies to the restored data");
             assertEquals(343, ask(client, "one", replyTo -> new Counter.Increment(1, replyTo)));

@@ -48,8 +48,7 @@ class ClientsAcrossHistoriesTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private final LoopbackCluster cluster =
-            new LoopbackCluster(ConfigFactory.parseString(LoopbackCluster.FIRST_VERSION + """
+    private final LoopbackCluster cluster = new LoopbackCluster(ConfigFactory.parseString("""
             uitto.log.snapshot-store = "uitto.snapshot-store"
             uitto.proxy.give-up-after = 60 s
             """), "a");

@@ -104,9 +104,8 @@ class ContinuousBackupTest {
     }
 
     @Test
-    void anotherNodeContinuesTheIncrementsInProtocolVersion4() throws IOException {
-        try (BackedUpCluster cluster =
-                cluster(to(backups()) + "uitto.raft.initial-protocol-version = 4", "a", "b", "c")) {
+    void anotherNodeContinuesTheIncrements() throws IOException {
+        try (BackedUpCluster cluster = cluster(to(backups()), "a", "b", "c")) {
             NODES.forEach(node -> cluster.start(node, "one"));
             cluster.add("a", "one", 5);
             cluster.awaitPoint("a");

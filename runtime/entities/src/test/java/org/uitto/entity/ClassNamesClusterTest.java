@@ -3,7 +3,6 @@ package org.uitto.entity;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
@@ -13,22 +12,17 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.LoopbackCluster;
 import org.uitto.Operations;
 import org.uitto.Raft;
-import org.uitto.ReplicatedActor;
 import org.uitto.internal.testing.Waiting;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.internal.ClassPathIndex;
-import org.uitto.log.MembershipChange;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.OldVersions;
@@ -134,48 +128,6 @@ class ClassNamesClusterTest {
                         .oldVersions()
                         .found()
                         .contains(new OldVersions.Use(Bought.class.getName(), OldVersions.Place.EVENTS)));
-    }
-
-    @Test
-    void aGroupStoresNoNamesBeforeItIsUpgraded() {
-        String fourth = "uitto.raft.initial-protocol-version = 4\n";
-        restart("a", fourth + NUMBERED);
-        buy("a", "first");
-
-        restart("a", fourth + GIVEN_UP);
-        CompletionException rejected = assertThrows(CompletionException.class, () -> buy("a", "early"));
-        assertTrue(String.valueOf(rejected.getMessage()).contains("run \"uitto upgrade\""), rejected::toString);
-        assertEquals(SnapshotOutcome.Result.FAILED, snapshot("a"));
-
-        join(operations().changeMembers(KEY.group(), MembershipChange.NONE.agreeingOn(ProtocolVersion.FIFTH), TIMEOUT));
-        assertEquals(2, buy("a", "second"));
-        assertEquals(SnapshotOutcome.Result.TAKEN, snapshot("a"));
-        restart("a", "");
-        assertEquals(3, buy("a", "third"));
-    }
-
-    @Test
-    void aStateWithoutAnIdIsRefusedLongBeforeItsSnapshot() {
-        restart(
-                "a",
-                "uitto.raft.initial-protocol-version = 4\n" + NUMBERED.replaceFirst("\"[^\"]+Items\" = 1502,", ""));
-        ActorRef<Buy> single = Raft.get(cluster.system("a")).start(ReplicatedActor.of("single", Cart::new));
-
-        for (Executable buying : List.<Executable>of(
-                () -> buy("a", "early"),
-                () -> join(AskPattern.<Buy, Items>ask(
-                        single,
-                        replyTo -> new Buy(new Item(""), replyTo),
-                        TIMEOUT,
-                        cluster.system("a").scheduler())))) {
-            for (int attempt = 0; attempt < 6; attempt++) {
-                String refusal = "" + assertThrows(CompletionException.class, buying);
-                assertTrue(refusal.contains("$Items has no explicit id"), refusal);
-            }
-        }
-
-        join(operations().changeMembers(KEY.group(), MembershipChange.NONE.agreeingOn(ProtocolVersion.FIFTH), TIMEOUT));
-        assertEquals(1, buy("a", "first"));
     }
 
     @Test

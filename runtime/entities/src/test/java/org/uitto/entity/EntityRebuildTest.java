@@ -407,19 +407,6 @@ class EntityRebuildTest {
         assertEquals(FailedEntities.NONE, status("a").failedEntities());
     }
 
-    @Test
-    void needsTheFourthVersionUnlikeAQueryById() {
-        start("uitto.raft.initial-protocol-version = 3", "a");
-        pay("one", 1);
-
-        String refusal = assertThrows(
-                        CompletionException.class, () -> joined(rebuild().run()))
-                .toString();
-
-        assertTrue(refusal.contains("uitto upgrade"), refusal);
-        assertEquals(List.of(paid("one", 1)), events("one"));
-    }
-
     /** Gives each of three replicas another state, although 3 is right for all 150 entities. */
     private void startDispute(Release release) {
         start("", "a", "b", "c");

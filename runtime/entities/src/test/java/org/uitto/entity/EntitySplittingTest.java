@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.uitto.internal.testing.Waiting.await;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
@@ -30,10 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.LoopbackCluster;
 import org.uitto.Raft;
-import org.uitto.log.MembershipChange;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.Consistency;
-import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReadToken;
 import org.uitto.replicated.ReplicatedFlow;
 import org.uitto.replicated.ReplicationException;
@@ -51,8 +47,7 @@ class EntitySplittingTest {
     private Path folder = Path.of("");
 
     private final LoopbackCluster cluster = new LoopbackCluster(
-            ConfigFactory.parseString(
-                            LoopbackCluster.FIRST_VERSION + "uitto.log.snapshot-store = \"uitto.snapshot-store\"")
+            ConfigFactory.parseString("uitto.log.snapshot-store = \"uitto.snapshot-store\"")
                     .withFallback(Purse.REGISTRATIONS),
             NODES.toArray(String[]::new));
 
@@ -133,18 +128,6 @@ class EntitySplittingTest {
         return ids.stream().sorted().toList();
     }
 
-    private static void upgrade(ActorSystem<?> system) throws Exception {
-        // The leader refuses until every member has reported its version.
-        await().until(
-                        () -> joined(Raft.get(system)
-                                .operations()
-                                .changeMembers(
-                                        Purse.KEY.group(),
-                                        MembershipChange.NONE.agreeingOn(ProtocolVersion.THIRD),
-                                        TIMEOUT)),
-                        outcome -> outcome.result() == MembershipOutcome.Result.DONE);
-    }
-
     @Test
     void groupsSplitWithoutFailingOrReorderingACommand() throws Exception {
         NODES.forEach(this::start);
@@ -156,9 +139,6 @@ class EntitySplittingTest {
         assertAmounts(2, stale, Consistency.after(earlyToken));
         ActorSystem<Void> streaming = cluster.startClient("streaming");
         assertAmounts(2, streaming, Consistency.linearizable());
-        Throwable refusal = failureOf(splitting.split(Purse.KEY, 512, TIMEOUT));
-        assertTrue(String.valueOf(refusal.getMessage()).contains("uitto upgrade"), refusal::toString);
-        upgrade(client);
 
         CompletableFuture<EntityGroup> splits = splitting
                 .split(Purse.KEY, "entities-Purse", TIMEOUT)

@@ -2,7 +2,6 @@ package org.uitto.entity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.internal.testing.Waiting.await;
@@ -308,21 +307,6 @@ class ErasureTest {
     private <T> void ask(String group, Function<ActorRef<T>, Object> command) throws Exception {
         ActorSystem<Void> system = cluster.system("a");
         joined(AskPattern.ask(Raft.get(system).ref(Object.class, group), command, PATIENCE, system.scheduler()));
-    }
-
-    @Tag("thorough")
-    @Test
-    void isRefusedBeforeTheUpgrade() throws Exception {
-        settings = LoopbackCluster.FIRST_VERSION;
-        start("a");
-        write("ann", SECRET);
-
-        ExecutionException failure =
-                assertThrows(ExecutionException.class, () -> joined(erasure().erase(Notebook.KEY, "ann", PATIENCE)));
-
-        assertInstanceOf(IllegalStateException.class, failure.getCause());
-        assertTrue(failure.toString().contains("run upgrade"), failure::toString);
-        assertEquals(List.of(SECRET), lines("a", "ann"));
     }
 
     @Test

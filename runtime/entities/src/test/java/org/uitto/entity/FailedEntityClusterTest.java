@@ -33,7 +33,6 @@ import org.uitto.backup.BackupChain;
 import org.uitto.backup.Backups;
 import org.uitto.backup.Restore;
 import org.uitto.entity.Notebook.Fault;
-import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.metrics.UittoMetrics;
 import org.uitto.replicated.Consistency;
@@ -57,12 +56,10 @@ class FailedEntityClusterTest {
     private String caller = "a";
 
     private static LoopbackCluster clusterOf(String... nodes) {
-        return new LoopbackCluster(
-                ConfigFactory.parseString(LoopbackCluster.FIRST_VERSION + """
+        return new LoopbackCluster(ConfigFactory.parseString("""
                         uitto.log.snapshot-store = "uitto.snapshot-store"
                         uitto.metrics.interval = 100 ms
-                        """).withFallback(Notebook.REGISTRATIONS),
-                nodes);
+                        """).withFallback(Notebook.REGISTRATIONS), nodes);
     }
 
     @AfterEach
@@ -126,14 +123,6 @@ class FailedEntityClusterTest {
                 .result();
     }
 
-    private void upgrade() throws Exception {
-        await().until(() -> {
-            joined(operations().changeMembers(GROUP, MembershipChange.NONE.agreeingOn(3), PATIENCE));
-            return status("a").group().configuration().version() == 3;
-        });
-        write("other", "upgraded");
-    }
-
     private static void assertRejectedByName(Callable<String> question) {
         Throwable failure =
                 assertThrows(ExecutionException.class, question::call).getCause();
@@ -144,7 +133,7 @@ class FailedEntityClusterTest {
 
     @Tag("thorough")
     @Test
-    void keepsTheEventsInTheLogBeforeTheUpgrade() throws Exception {
+    void failsOnlyTheEntityAndReportsIt() throws Exception {
         restart("a", Fault.NONE);
         write(VICTIM, "one", POISON, "two");
 
@@ -156,8 +145,6 @@ class FailedEntityClusterTest {
         assertEquals("xxxxxxxxxx fine", show("other"));
         assertRejectedByName(() -> show(VICTIM));
         assertRejectedByName(() -> read("a"));
-        assertEquals(SnapshotOutcome.Result.FAILED, snapshot("a"));
-        assertEquals(Optional.empty(), status("a").group().log().snapshot());
         assertEquals(List.of(), joined(operations().readiness(PATIENCE)).reasons());
         await().until(() -> meters.find("uitto.entity.failed")
                         .tags("group", GROUP, "entity", VICTIM, "event", Notebook.Written.class.getName())
@@ -180,7 +167,7 @@ class FailedEntityClusterTest {
 
         restart("a", Fault.NONE);
         assertRejectedByName(() -> show(VICTIM));
-        upgrade();
+        write("other", "fine");
         assertEquals(SnapshotOutcome.Result.TAKEN, snapshot("a"));
         restart("a", Fault.NONE, withBookmarks);
 
@@ -190,7 +177,7 @@ class FailedEntityClusterTest {
     @Tag("thorough")
     @ParameterizedTest
     @EnumSource(names = {"EVENT_HANDLER", "EVENT_CONSTRUCTOR", "STATE_CONSTRUCTOR"})
-    void keepsTheEventsInSnapshotsAndBackupsAfterTheUpgrade(Fault fault) throws Exception {
+    void keepsTheEventsInSnapshotsAndBackups(Fault fault) throws Exception {
         restart("a", Fault.NONE);
         write(VICTIM, Notebook.REMIND, POISON);
         if (fault == Fault.STATE_CONSTRUCTOR) {
@@ -200,7 +187,7 @@ class FailedEntityClusterTest {
 
         restart("a", fault);
         assertRejectedByName(() -> show(VICTIM));
-        upgrade();
+        write("other", "fine");
         assertEquals(SnapshotOutcome.Result.TAKEN, snapshot("a"));
         restart("a", fault);
         assertRejectedByName(() -> show(VICTIM));
@@ -211,7 +198,7 @@ class FailedEntityClusterTest {
         restart("a", Fault.NONE, disk("restored"));
 
         assertEquals("remind poison later", show(VICTIM));
-        assertEquals("upgraded", show("other"));
+        assertEquals("fine", show("other"));
     }
 
     @Tag("long")
@@ -221,7 +208,7 @@ class FailedEntityClusterTest {
         String noSpareLog = "uitto.snapshot.retained-log-bytes = 1 B\n";
         List.of("a", "b", "c").forEach(node -> restart(node, Fault.NONE));
         write(VICTIM, "one");
-        upgrade();
+        write("other", "fine");
         restart("b", Fault.EVENT_HANDLER, disk("b") + noSpareLog);
         Optional<NodeId> a = Optional.of(new NodeId("a"));
         await().until(() -> {

@@ -147,9 +147,9 @@ class SplitOperationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {ProtocolVersion.THIRD, ProtocolVersion.FOURTH})
+    @ValueSource(ints = {ProtocolVersion.EIGHTH, ProtocolVersion.NINTH})
     void aNewGroupGetsTheProtocolVersionOfItsParent(int version) {
-        try (PurseCluster cluster = new PurseCluster(folder, LoopbackCluster.FIRST_VERSION, List.of("a"))) {
+        try (PurseCluster cluster = new PurseCluster(folder, LoopbackCluster.BEFORE_UPGRADE, List.of("a"))) {
             cluster.start("a");
             cluster.change(Purse.KEY.group(), MembershipChange.NONE.agreeingOn(version));
 

@@ -29,6 +29,7 @@ import org.uitto.ReplicatedActor;
 import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
@@ -46,7 +47,7 @@ class RecoveryTest {
     private Path folder = Path.of("");
 
     private final LoopbackCluster cluster = new LoopbackCluster(
-                    ConfigFactory.parseString(LoopbackCluster.FIRST_VERSION + """
+                    ConfigFactory.parseString(LoopbackCluster.BEFORE_UPGRADE + """
                     uitto.log.snapshot-store = "uitto.snapshot-store"
                     uitto.proxy.give-up-after = 60 s
                     """), "a", "b", "c", "d", "e", ADDED)
@@ -129,7 +130,8 @@ class RecoveryTest {
                     MembershipOutcome.Result.DONE,
                     joined(Raft.get(client)
                                     .operations()
-                                    .changeMembers(NAME, MembershipChange.NONE.agreeingOn(2), TIMEOUT))
+                                    .changeMembers(
+                                            NAME, MembershipChange.NONE.agreeingOn(ProtocolVersion.PRESENT), TIMEOUT))
                             .result());
             awaitFullyReplicated(client, NODES);
             assertObstacle("nothing is lost", client, "c");
@@ -147,7 +149,10 @@ class RecoveryTest {
 
             assertEquals(new RecoveryOutcome(RecoveryOutcome.Result.DONE, ""), outcome);
             assertEquals(6, ask(client, replyTo -> new Counter.Increment(1, replyTo)));
-            assertEquals(2, status(client, "a").configuration().version(), "the agreed protocol version is kept");
+            assertEquals(
+                    ProtocolVersion.PRESENT,
+                    status(client, "a").configuration().version(),
+                    "the agreed protocol version is kept");
 
             List.of("c", "e").forEach(this::start);
             for (String node : List.of("c", "e")) {

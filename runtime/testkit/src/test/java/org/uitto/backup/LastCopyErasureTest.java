@@ -24,10 +24,9 @@ class LastCopyErasureTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private ScheduledBackups start(int version) {
+    private ScheduledBackups start() {
         ScheduledBackups backups =
                 new ScheduledBackups(folder, 1, "uitto.backup.retention = 40 m, uitto.erasure.delay = 90 s");
-        backups.cluster.settings().initialVersion(version);
         backups.deploy("Order", "Coupon");
         assertEquals(SECRET, backups.write("Coupon", "victim", 100));
         write(backups, 100);
@@ -52,10 +51,9 @@ class LastCopyErasureTest {
         assertEquals(0, backups.store.countObjectsWith(SECRET));
     }
 
-    @ParameterizedTest
-    @CsvSource({"5", "6"})
-    void theTypeMayStopAsSoonAsATimeIsReported(int version) throws IOException {
-        ScheduledBackups backups = start(version);
+    @Test
+    void theTypeMayStopAsSoonAsATimeIsReported() throws IOException {
+        ScheduledBackups backups = start();
         backups.erase("Coupon", "victim", backups::awaitPoint);
         Instant expiry = confirmedExpiry(backups);
 
@@ -67,7 +65,7 @@ class LastCopyErasureTest {
 
     @Test
     void noPointConfirmsAnErasureWhileBackupsFailOrTheTypeDoesNotRun() {
-        ScheduledBackups backups = start(6);
+        ScheduledBackups backups = start();
         backups.erase("Coupon", "victim");
         backups.store.isAway = true;
         assertEquals(
@@ -87,7 +85,7 @@ class LastCopyErasureTest {
 
     @Test
     void aPointThatStartedBeforeTheRequestIsCutEarlyAndDoesNotCount() {
-        ScheduledBackups backups = start(6);
+        ScheduledBackups backups = start();
         RestorePoint last = write(backups, 20); // The group is now busy, so the next point starts at once.
 
         Instant time =
@@ -99,9 +97,9 @@ class LastCopyErasureTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"6, false", "6, true", "5, false", "5, true"})
-    void aCopyFromBeforeTheErasureDoesNotReplaceACorruptOne(int version, boolean isNewest) throws IOException {
-        ScheduledBackups backups = start(version);
+    @CsvSource({"false", "true"})
+    void aCopyFromBeforeTheErasureDoesNotReplaceACorruptOne(boolean isNewest) throws IOException {
+        ScheduledBackups backups = start();
         backups.erase("Coupon", "victim");
         Instant expiry = confirmedExpiry(backups);
         RestorePoint withErasure = backups.store.newest();
@@ -118,7 +116,7 @@ class LastCopyErasureTest {
 
     @Test
     void aCopyFromAfterTheErasureReplacesACorruptOne() throws IOException {
-        ScheduledBackups backups = start(6);
+        ScheduledBackups backups = start();
         backups.erase("Coupon", "victim");
         Instant expiry = confirmedExpiry(backups);
         RestorePoint withSnapshot = write(backups, 100);
@@ -133,7 +131,7 @@ class LastCopyErasureTest {
 
     @Test
     void earlierEventsLeaveAlthoughTheEventOfTheErasureIsNotKept() {
-        ScheduledBackups backups = start(6);
+        ScheduledBackups backups = start();
         backups.cluster.settings().keepsEvents(false);
         backups.deploy("Order", "Coupon");
         backups.erase("Coupon", "victim", () -> write(backups, 1));

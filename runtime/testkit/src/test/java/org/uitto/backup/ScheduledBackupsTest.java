@@ -22,7 +22,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 
 /** Tests the cost of continuous backups, and their recovery from single faults, in virtual time. */
 @Tag("thorough")
@@ -91,11 +90,9 @@ class ScheduledBackupsTest {
 
     /** Both logs have the same terms at the same indexes. The lost one has the later times, as if the clock had been set back with the disk. */
     @ParameterizedTest
-    @CsvSource({"5, 5, 8", "6, 5, 8", "6, 5, 250", "6, 100, 250"})
-    void aChainDoesNotMixTwoLogsWhateverTheirTermsAndTimes(int version, int lostCount, int newCount)
-            throws IOException {
+    @CsvSource({"5, 8", "5, 250", "100, 250"})
+    void aChainDoesNotMixTwoLogsWhateverTheirTermsAndTimes(int lostCount, int newCount) throws IOException {
         ScheduledBackups backups = new ScheduledBackups(folder, 1, "");
-        backups.cluster.settings().initialVersion(version);
         backups.deploy("Order");
         write(backups, "Order", 100);
         backups.awaitPoint();
@@ -132,29 +129,23 @@ class ScheduledBackupsTest {
         assertEquals(1, backups.store.countObjectsWith(marker));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {ProtocolVersion.FOURTH, ProtocolVersion.FIFTH})
-    void eachPointRecordsThatANodeCannotListItsStoredGroups(int version) throws IOException {
+    @Test
+    void eachPointNamesAStoredGroupThatNoNodeRuns() throws IOException {
         ScheduledBackups backups = new ScheduledBackups(folder, 1, "");
-        backups.cluster.settings().initialVersion(version);
         backups.deploy("Order", "Invoice");
         write(backups, "Invoice", 1);
         backups.deploy("Order");
         backups.awaitPoint();
 
         for (BackupSummary point : backups.download(backups.awaitPoint()).summaries()) {
-            boolean canList = version == ProtocolVersion.FIFTH;
-            assertEquals(canList ? List.of("entities-Invoice") : List.of(), point.missing());
-            assertEquals(canList ? 0 : 1, point.unlisted().size(), point::toString);
-            point.unlisted().forEach(reason -> assertTrue(reason.endsWith("only from protocol version 5"), reason));
+            assertEquals(List.of("entities-Invoice"), point.missing());
+            assertEquals(List.of(), point.unlisted());
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {ProtocolVersion.FIFTH, ProtocolVersion.SIXTH})
-    void aBackupReportsAnUnresponsiveNodeAndStoresThatOnlyAfterAnUpgrade(int version) throws IOException {
+    @Test
+    void aBackupReportsAnUnresponsiveNodeAndStoresThat() throws IOException {
         ScheduledBackups backups = new ScheduledBackups(folder, 3, "");
-        backups.cluster.settings().initialVersion(version);
         backups.deploy("Order");
         backups.world.node(new NodeId("n3")).kill();
         write(backups, "Order", 1);
@@ -163,8 +154,7 @@ class ScheduledBackupsTest {
 
         assertEquals(1, report.contents().unlisted().size());
         assertEquals(
-                version == ProtocolVersion.SIXTH ? report.contents().unlisted() : List.of(),
-                BackupSummary.of(report.file()).unlisted());
+                report.contents().unlisted(), BackupSummary.of(report.file()).unlisted());
     }
 
     private BackupReport backUp(ScheduledBackups backups, String name, Optional<Path> since) {
@@ -176,9 +166,8 @@ class ScheduledBackupsTest {
     }
 
     @Test
-    void idleGroupsAndRestartsCauseNoFullSectionBeforeAnUpgrade() throws IOException {
+    void idleGroupsAndRestartsCauseNoFullSection() throws IOException {
         ScheduledBackups backups = new ScheduledBackups(folder, 1, "");
-        backups.cluster.settings().initialVersion(ProtocolVersion.FIFTH);
         backups.deploy("Order");
         String marker = write(backups, "Order", 100);
         backups.erase("Order", "victim");
@@ -202,12 +191,11 @@ class ScheduledBackupsTest {
 
     /** With a point before the purge, the log still reaches back to the chain afterwards. */
     @ParameterizedTest
-    @CsvSource({"6, 0, false", "6, 0, true", "6, 1, true", "5, 0, true"})
+    @CsvSource({"0, false", "0, true", "1, true"})
     void anErasedEntityLeavesTheLastCopyOfARemovedTypeByTheReportedTime(
-            int version, int diskStoreChance, boolean hasPointBeforePurge) throws IOException {
+            int diskStoreChance, boolean hasPointBeforePurge) throws IOException {
         ScheduledBackups backups =
                 new ScheduledBackups(folder, 1, "uitto.backup.retention = 40 m, uitto.erasure.delay = 90 s");
-        backups.cluster.settings().initialVersion(version);
         backups.cluster.settings().diskStoreChance(diskStoreChance);
         backups.deploy("Order", "Coupon");
         String secret = backups.write("Coupon", "victim", 100);
@@ -263,30 +251,6 @@ class ScheduledBackupsTest {
         write(backups, "Order", 100);
         backups.assertRestores(point, "Order");
         backups.assertRestores(backups.awaitPoint(), "Order");
-    }
-
-    @Test
-    void writesOnlyTheEarlierFormatBeforeAnUpgrade() throws IOException {
-        ScheduledBackups backups = new ScheduledBackups(folder, 1, "");
-        backups.cluster.settings().initialVersion(ProtocolVersion.FIFTH);
-        backups.deploy("Order", "Coupon");
-        write(backups, "Coupon", 100);
-        for (int count : List.of(10, 100, 10)) {
-            write(backups, "Order", count);
-            backups.awaitPoint();
-            backups.deploy("Order");
-        }
-
-        for (Path file : backups.download(backups.store.newest()).files()) {
-            BackupReader.read(file, new BackupReader.Visitor() {
-                @Override
-                public void next(BackupReader.Place place) {
-                    assertTrue(place.kind() <= BackupFormat.TAIL);
-                    assertTrue(place.kind() != BackupFormat.GROUP_END || place.bodyBytes() == 2 * Long.BYTES);
-                }
-            });
-        }
-        backups.assertRestores(backups.store.newest(), "Order", "Coupon");
     }
 
     @Test

@@ -10,11 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.uitto.log.GroupId;
-import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ErasureStatus;
@@ -38,7 +36,7 @@ class DeferredErasureSimulationTest {
         var random = cluster.world().random("erasures");
         cluster.settings()
                 .diskStoreChance(0.8)
-                .initialVersion(seed % 6 == 0 ? ProtocolVersion.SEVENTH : ProtocolVersion.PRESENT);
+                .initialVersion(seed % 6 == 0 ? ProtocolVersion.EIGHTH : ProtocolVersion.PRESENT);
         cluster.configure("uitto.entities.shared-log = main\nuitto.erasure.delay = 2 s");
         cluster.hostsNeighbor = true;
         cluster.restart(CLIENT);
@@ -77,34 +75,6 @@ class DeferredErasureSimulationTest {
             assertPurged(cluster, id);
         }
         assertTrue(erased.size() > 1);
-    }
-
-    @Test
-    void aFollowerThatRestartsAfterTheUpgradePurgesAnEarlierErasure() {
-        NotebookCluster cluster = NotebookCluster.stopped(1);
-        cluster.settings().diskStoreChance(1).initialVersion(ProtocolVersion.SEVENTH);
-        cluster.configure("uitto.entities.shared-log = main\nuitto.erasure.delay = 5 s");
-        cluster.restart(CLIENT);
-        cluster.restartAll();
-        cluster.write(List.of("id"), secretOf("id") + ".");
-        cluster.join(cluster.client().erasure().erase(Notebook.KEY, "id", TIMEOUT));
-        MembershipChange upgrade = MembershipChange.NONE.agreeingOn(ProtocolVersion.EIGHTH);
-        cluster.join(cluster.startOperator(cluster.nodes())
-                .raft()
-                .operations()
-                .changeMembers(LOG.value(), upgrade, TIMEOUT));
-        snapshotSome(cluster, 7);
-
-        NodeId leader = cluster.leaderOf(LOG).orElseThrow();
-        cluster.restart(cluster.nodes().stream()
-                .filter(node -> !node.equals(leader))
-                .findFirst()
-                .orElseThrow());
-
-        assertEquals(
-                new ErasureStatus(true, List.of()),
-                cluster.join(cluster.client().erasure().awaitCompletion(Notebook.KEY, "id", TIMEOUT)));
-        assertPurged(cluster, "id");
     }
 
     private static String secretOf(String id) {

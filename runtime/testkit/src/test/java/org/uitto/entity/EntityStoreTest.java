@@ -258,10 +258,9 @@ class EntityStoreTest {
         assertEquals("right", cluster.showOn(node, "id"));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {ProtocolVersion.THIRD, ProtocolVersion.FOURTH})
-    void movesToDiskAndBackByRollingRestarts(int version) {
-        NotebookCluster cluster = NotebookCluster.started(SEED, false, version);
+    @Test
+    void movesToDiskAndBackByRollingRestarts() {
+        NotebookCluster cluster = started(false);
         int count = 0;
         for (int chance : List.of(1, 0)) {
             cluster.settings().diskStoreChance(chance);
@@ -272,8 +271,7 @@ class EntityStoreTest {
                 assertHealthy(cluster);
             }
             assertEquals(
-                    chance == 1 && version == ProtocolVersion.FOURTH,
-                    !cluster.filesOf(cluster.nodes().getFirst()).isEmpty());
+                    chance == 1, !cluster.filesOf(cluster.nodes().getFirst()).isEmpty());
         }
     }
 

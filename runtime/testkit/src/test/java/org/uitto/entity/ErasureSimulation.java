@@ -18,7 +18,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.history.EventPage;
-import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ReplicaStatus;
@@ -81,7 +80,7 @@ final class ErasureSimulation {
         cluster.settings()
                 .comparesStates(true)
                 .keepsEvents(keepsEvents)
-                .initialVersion(random.chance(0.5) ? ProtocolVersion.SECOND : ProtocolVersion.PRESENT);
+                .initialVersion(random.chance(0.5) ? ProtocolVersion.EIGHTH : ProtocolVersion.PRESENT);
         NODES.forEach(node -> world.disks().of(node).conditions(DiskConditions.drawn(random)));
         NODES.forEach(this::start);
         CompletableFuture<ActorRef<Object>> client = new CompletableFuture<>();
@@ -105,7 +104,6 @@ final class ErasureSimulation {
     }
 
     void run() {
-        upgrade();
         for (int step = 0; step < STEPS; step++) {
             String id = ENTITIES.get(random.below(ENTITIES.size()));
             if (random.chance(0.2)) {
@@ -130,13 +128,6 @@ final class ErasureSimulation {
                 node,
                 () -> Entity.of(Notebook.KEY, _ -> new Notebook("", Notebook.Fault.NONE, system.ignoreRef()))
                         .hostBehavior(system));
-    }
-
-    private void upgrade() {
-        while (status(NODES.getFirst()).group().configuration().version() < 3) {
-            NODES.forEach(node -> cluster.changeMembers(node, MembershipChange.NONE.agreeingOn(3), system.ignoreRef()));
-            world.runFor(Duration.ofSeconds(1));
-        }
     }
 
     /** Keeps a majority running, so that the next command succeeds. */

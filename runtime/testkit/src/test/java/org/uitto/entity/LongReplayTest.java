@@ -36,9 +36,9 @@ class LongReplayTest {
     private final Map<String, Integer> lengths = new HashMap<>();
 
     @ParameterizedTest
-    @CsvSource({"false, false, 6", "false, true, 6", "false, true, 5", "true, false, 6", "true, true, 5"})
-    void commandsAndViewsSeeAllReplayedChanges(boolean isOnDisk, boolean hasSnapshot, int version) {
-        cluster.settings().diskStoreChance(isOnDisk ? 1 : 0).initialVersion(version);
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void commandsAndViewsSeeAllReplayedChanges(boolean isOnDisk, boolean hasSnapshot) {
+        cluster.settings().diskStoreChance(isOnDisk ? 1 : 0);
         cluster.nodes().forEach(node -> cluster.views.put(node, new View<?, ?>[] {BY_LENGTH, BY_LINE}));
         cluster.restart(CLIENT);
         cluster.restartAll();

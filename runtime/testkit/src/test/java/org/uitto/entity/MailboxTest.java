@@ -16,8 +16,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
@@ -105,10 +103,9 @@ class MailboxTest {
                 asked.stream().map(Asked::reply).toList());
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {3, 4})
-    void theNextCommandOfAnEntityWaitsForThenRun(int version) {
-        simulate("uitto.raft.initial-protocol-version = " + version, run -> {
+    @Test
+    void theNextCommandOfAnEntityWaitsForThenRun() {
+        simulate("", run -> {
             List<Asked<Integer>> first = submit(run, "a", true, 10);
             List<Asked<Integer>> second = submit(run, "b", true, 10);
 

@@ -32,7 +32,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.entity.Notebook.Lines;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ReplicationException.DuplicateKey;
 import org.uitto.replicated.ReplicationException.Rejected;
 import org.uitto.replicated.ReplicationException.UniqueUnavailable;
@@ -467,18 +466,6 @@ class UniqueKeysTest {
     }
 
     @Test
-    void aDeclaringNodeSendsNothingToAnOldLeaderWithProtocolVersion5() {
-        cluster.settings().initialVersion(ProtocolVersion.FIFTH);
-        start(false);
-        NodeId updated = cluster.follower();
-        restartWith(updated, LAST);
-
-        assertFails(UniqueUnavailable.class, "uitto upgrade", sendFrom(updated, "a", "x"));
-        assertFails(UniqueUnavailable.class, "uitto upgrade", sendFrom(updated, "a", "x"));
-        assertEquals(1, write("a", "x"));
-    }
-
-    @Test
     void duplicatesOfAnOldSenderAndAnOldLeaderAreReported() {
         start(false);
         write("a", "x");
@@ -705,16 +692,6 @@ class UniqueKeysTest {
         assertTrue(status().text().contains("one group"));
         deploy();
         assertEquals(1, write("b", "x"));
-    }
-
-    @Test
-    void aConstraintNeedsProtocolVersion6() {
-        cluster.settings().initialVersion(ProtocolVersion.FIFTH);
-        start(false, LAST);
-
-        assertFails(UniqueUnavailable.class, "uitto upgrade", send("a", "x"));
-        assertFails(UniqueUnavailable.class, "uitto upgrade", lookup(LAST, "x"));
-        assertEquals(1, write("a", ""));
     }
 
     @Test

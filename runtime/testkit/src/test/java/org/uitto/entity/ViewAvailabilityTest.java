@@ -173,17 +173,15 @@ class ViewAvailabilityTest {
                         cluster.client().query(initials).skipFailed(_ -> {}).count(TIMEOUT)));
     }
 
-    @ParameterizedTest
-    @CsvSource({"5, 100, needs protocol version 6", "6, 1100, More than 1000 entities"})
-    void skippingNeedsTheUpgradeAndHasALimit(int version, int failedCount, String reason) {
-        cluster.settings().initialVersion(version);
+    @Test
+    void skippingHasALimit() {
         start(false);
-        writeMany(failedCount, "");
+        writeMany(1_100, "");
         deploy(initials);
 
         assertFails(
                 ViewUnavailable.class,
-                reason,
+                "More than 1000 entities",
                 () -> cluster.join(
                         cluster.client().query(initials).skipFailed(_ -> {}).count(TIMEOUT)));
     }

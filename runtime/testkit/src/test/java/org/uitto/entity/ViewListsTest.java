@@ -22,7 +22,6 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.entity.Notebook.Lines;
-import org.uitto.log.ProtocolVersion;
 
 /** Compares merged prefixes, offsets, distinct values and counts with a sorted list, on three simulated nodes. */
 @Tag("thorough")
@@ -212,19 +211,12 @@ class ViewListsTest {
     }
 
     @Test
-    void invalidArgumentsAndWhatNeedsTheUpgradeAreRefused() {
-        cluster.settings().initialVersion(ProtocolVersion.FIFTH);
+    void invalidArgumentsAreRefused() {
         start(false, TAGGED);
         write("a", 100);
         Optional<String> cursor = cluster.join(all().page(1, TIMEOUT)).next();
         ViewQuery<Integer> merged = all().prefixes(List.of(Key.of("a")));
 
-        List.<Executable>of(
-                        () -> write("a", 101),
-                        () -> rowsIn(merged, 1),
-                        () -> rowsIn(all().skip(90), 1),
-                        () -> cluster.join(all().distinct(1, TIMEOUT)))
-                .forEach(call -> assertFails("needs protocol version 6", call));
         List.<Executable>of(
                         () -> all().prefixes(IntStream.range(0, 100)
                                 .mapToObj(i -> Key.of("x".repeat(1_000) + i))

@@ -707,34 +707,9 @@ class ViewsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void nothingIsStoredOrServedBeforeTheUpgrade(boolean isOnDisk) {
-        cluster.settings().initialVersion(ProtocolVersion.FOURTH);
-        start(isOnDisk, byLastLine(1, _ -> "derived"));
-        cluster.write(IDS, "word");
-        cluster.snapshot();
-        assertUnavailable(LAST, "uitto upgrade");
-        NodeId node = cluster.follower();
-        AtomicInteger sentToOthers = new AtomicInteger();
-        cluster.dropIf((from, message) -> message instanceof ReplicaInput.ReadBatch batch
-                && from.equals(node)
-                && !(batch.payload() instanceof ReplicaInput.LocalCommands)
-                && sentToOthers.incrementAndGet() < 0);
-        assertInstanceOf(
-                ViewUnavailable.class, failureOf(cluster.on(node).query(LAST).count(TIMEOUT)));
-        assertEquals(0, sentToOthers.get(), "An earlier release cannot read a query");
-        assertFalse(isStored("derived"));
-
-        cluster.join(operationsOn(CLIENT)
-                .changeMembers(Notebook.KEY.group(), MembershipChange.NONE.agreeingOn(ProtocolVersion.FIFTH), TIMEOUT));
-
-        assertEquals(IDS, idsIn(query(LAST)));
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
     void aSplitPassesOnAnUpgradeOfItsParentAndTheViewHasTheWritesBeforeThat(boolean isOnDisk) {
-        MembershipChange upgrade = MembershipChange.NONE.agreeingOn(ProtocolVersion.FIFTH);
-        cluster.settings().initialVersion(ProtocolVersion.FOURTH);
+        MembershipChange upgrade = MembershipChange.NONE.agreeingOn(ProtocolVersion.NINTH);
+        cluster.settings().initialVersion(ProtocolVersion.EIGHTH);
         start(isOnDisk, LAST);
         cluster.write(IDS, "old");
 
@@ -755,11 +730,20 @@ class ViewsTest {
             cluster.world().runFor(Duration.ofMillis(1));
         }
         cluster.write(IDS, "new");
-        assertUnavailable(LAST, "uitto upgrade");
         cluster.join(split);
 
         assertEquals(IDS, idsIn(query(LAST).prefix("new")));
         assertEquals(List.of(), idsIn(query(LAST).prefix("old")));
+        assertEquals(
+                ProtocolVersion.NINTH,
+                cluster.join(operationsOn(CLIENT)
+                                .status(
+                                        GroupLayout.nameOf(Notebook.KEY, 1),
+                                        NotebookCluster.addressOf(cluster.leader()),
+                                        TIMEOUT))
+                        .group()
+                        .configuration()
+                        .version());
     }
 
     @Test

@@ -22,6 +22,7 @@ import org.uitto.log.EntryKind;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.role.GroupStatus.Role;
 import org.uitto.role.internal.RaftInput.ChangeReply;
 import org.uitto.role.internal.RaftInput.ChangeReply.Refused;
@@ -31,8 +32,8 @@ import org.uitto.testkit.internal.run.ReplicatedRegisters;
 
 /** Tests a rolling update of a group's nodes, followed by the upgrade of its protocol version. */
 class ProtocolUpgradeTest extends ScriptedGroup {
-    private static final int EARLIER = 2;
-    private static final int LATER = 3;
+    private static final int EARLIER = ProtocolVersion.EIGHTH;
+    private static final int LATER = ProtocolVersion.NINTH;
     private static final NodeId N4 = new NodeId("n4");
     private static final MembershipChange AGREEMENT = MembershipChange.NONE.agreeingOn(LATER);
 
@@ -127,14 +128,14 @@ class ProtocolUpgradeTest extends ScriptedGroup {
         ask();
         Refused byLeader = (Refused) replies.getLast();
         assertTrue(
-                byLeader.reason().contains("The leader, " + last + ", supports only protocol version 2"),
+                byLeader.reason().contains("The leader, " + last + ", supports only protocol version 8"),
                 byLeader.reason());
         restart(last, EARLIER);
         await("a leader that supports the later version", () -> hasLeader() && !leader().equals(last));
         await("the refusal that names it", () -> {
             ask();
             return replies.getLast() instanceof Refused refused
-                    && refused.reason().startsWith("[" + last + "] do not support protocol version 3 yet.");
+                    && refused.reason().startsWith("[" + last + "] do not support protocol version 9 yet.");
         });
 
         assertEquals(1, agreed());
@@ -210,8 +211,8 @@ class ProtocolUpgradeTest extends ScriptedGroup {
 
         cluster.startWithForeignData(back, ReplicatedRegisters::new, haltReasons::add);
         await("it to halt", () -> !haltReasons.isEmpty());
-        assertTrue(haltReasons.getFirst().contains("have upgraded to protocol version 3"), haltReasons.getFirst());
-        assertTrue(haltReasons.getFirst().contains("this node supports only version 2"), haltReasons.getFirst());
+        assertTrue(haltReasons.getFirst().contains("have upgraded to protocol version 9"), haltReasons.getFirst());
+        assertTrue(haltReasons.getFirst().contains("this node supports only version 8"), haltReasons.getFirst());
         put(7);
 
         world.node(back).kill();
@@ -239,7 +240,7 @@ class ProtocolUpgradeTest extends ScriptedGroup {
         cluster.startWithForeignData(away, ReplicatedRegisters::new, haltReasons::add);
 
         await("it to halt", () -> !haltReasons.isEmpty());
-        assertTrue(haltReasons.getFirst().contains("have upgraded to protocol version 3"), haltReasons.getFirst());
+        assertTrue(haltReasons.getFirst().contains("have upgraded to protocol version 9"), haltReasons.getFirst());
         put(7);
         assertHas(7);
     }

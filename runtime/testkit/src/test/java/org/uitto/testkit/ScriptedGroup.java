@@ -62,7 +62,7 @@ abstract class ScriptedGroup {
             system,
             members(),
             spares(),
-            new ClusterSettings(settings(), 2_000).initialVersion(ProtocolVersion.FIRST),
+            new ClusterSettings(settings(), 2_000).initialVersion(ProtocolVersion.EIGHTH),
             this::watching);
     final Set<NodeId> everRejoined = new TreeSet<>();
     /** The snapshot indexes at which each node has compacted its log. */

@@ -3,9 +3,7 @@ package org.uitto.testkit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Duration;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.uitto.log.MembershipChange;
+import org.junit.jupiter.api.Test;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.testkit.internal.cluster.ClusterSettings;
@@ -17,18 +15,9 @@ class SessionsAfterWrongClockTest extends ScriptedGroup {
         world.runFor(Duration.ofSeconds(1));
     }
 
-    @ParameterizedTest(name = "protocol version {0}: {1} sessions remain")
-    @CsvSource({"3, 1", "2, 3"})
-    void sessionsExpireAgainOnceAllNodesUnderstandTheCorrection(int version, int remaining) {
-        ALL.forEach(node -> cluster.settings().update(node, version));
+    @Test
+    void sessionsExpireAgainAfterTheCorrection() {
         startGroup();
-        await("the agreement", () -> {
-            cluster.changeMembers(
-                    leader(),
-                    MembershipChange.NONE.agreeingOn(version),
-                    system.system().ignoreRef());
-            return cluster.invariants().committedConfiguration().version() == version;
-        });
         NodeId wrong = leader();
         world.node(wrong).clock().jump(Duration.ofDays(365).toNanos());
         openSession(wrong);
@@ -44,7 +33,7 @@ class SessionsAfterWrongClockTest extends ScriptedGroup {
         world.runFor(LONG);
         openSession(leader());
 
-        assertEquals(remaining, status(leader()).sessionCount());
+        assertEquals(1, status(leader()).sessionCount());
         assertEquals(status(leader()).stateDigest(), status(follower()).stateDigest());
     }
 }

@@ -39,17 +39,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.LoopbackCluster;
-import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityEvent.Happened;
-import org.uitto.entity.EntityGroup;
 import org.uitto.entity.EntitySplitting;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
 import org.uitto.internal.testing.OneNode;
-import org.uitto.log.MembershipChange;
 
 /** An import from the real JDBC plugins is complete, or reports what is missing. Each test has its own entity type. */
 @Timeout(300)
@@ -70,7 +67,6 @@ class CompleteImportTest {
                 Behaviors.empty(),
                 "tills",
                 ConfigFactory.parseString(Till.REGISTRATIONS + """
-                                uitto.raft.initial-protocol-version = 1
                                 uitto.entities.shared-log = none
                                 h2 {
                                   profile = "slick.jdbc.H2Profile$"
@@ -108,7 +104,6 @@ class CompleteImportTest {
         delete("both", 2);
         persist("no-rows", 1, 9L);
         sql("DELETE FROM \"event_journal\" WHERE \"persistence_id\" = '" + persistenceId("no-rows") + "'");
-        upgrade();
 
         ImportOutcome outcome = get(adapted().finish());
 
@@ -127,7 +122,6 @@ class CompleteImportTest {
     @Tag("thorough")
     @Test
     void followsAnApplicationThatDeletesEventsBetweenRuns() throws Exception {
-        upgrade();
         persist("open", NO_SNAPSHOT, 1L);
         persist("used", NO_SNAPSHOT, 1L);
         get(adapted().run());
@@ -152,8 +146,6 @@ class CompleteImportTest {
         persist("no-snapshot", NO_SNAPSHOT, 1L);
         delete("no-snapshot", 1);
 
-        assertSkipped(get(adapted().run()), "anna", "uitto upgrade");
-        upgrade();
         ImportOutcome plain = get(tills().run());
         assertSkipped(plain, "anna", "withSnapshotAdapter");
         assertSkipped(plain, "no-snapshot", "jdbc-snapshot-store has no snapshot");
@@ -231,7 +223,6 @@ class CompleteImportTest {
         for (String id : ids) {
             persist(id, NO_SNAPSHOT, 1L, 20L);
         }
-        upgrade();
         EntityImport splitting = tills().withParallelism(1).translating(event -> {
             EntitySplitting.of(system)
                     .split(key, 1, TIMEOUT)
@@ -305,14 +296,6 @@ class CompleteImportTest {
             statement.execute(command);
         } catch (SQLException e) {
             throw new IllegalStateException(e);
-        }
-    }
-
-    private void upgrade() throws Exception {
-        for (EntityGroup group : get(ClusterSharding.get(system).groups(key, TIMEOUT))) {
-            get(Raft.get(system)
-                    .operations()
-                    .changeMembers(group.name(), MembershipChange.NONE.agreeingOn(3), TIMEOUT));
         }
     }
 

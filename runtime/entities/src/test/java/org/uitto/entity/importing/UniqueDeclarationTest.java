@@ -26,8 +26,7 @@ class UniqueDeclarationTest {
     @Tag("thorough")
     void aReferenceThatWasUsedBeforeInitRequiresTheConstraintAfterwards() {
         try (var cluster = new LoopbackCluster(
-                ConfigFactory.parseString(
-                                "uitto.log.journal = pekko.persistence.journal.inmem, uitto.raft.initial-protocol-version = 5")
+                ConfigFactory.parseString("uitto.log.journal = pekko.persistence.journal.inmem")
                         .withFallback(Wallet.REGISTRATIONS),
                 "a")) {
             ClusterSharding.get(cluster.startNode("a")).init(Wallet.entity());

@@ -97,7 +97,7 @@ public class ProceduresTest {
     final class Inner implements Procedure<Boolean> {
         @Override
         public Boolean run(Transaction tx) {
-            return tx.get(Owner.KEY, settings() + "any").isPresent();
+            return tx.get(Owner.KEY, clientSettings() + "any").isPresent();
         }
     }
 
@@ -106,7 +106,7 @@ public class ProceduresTest {
     private TransactionCluster cluster;
     private Transactions transactions;
 
-    protected String settings() {
+    String clientSettings() {
         return "";
     }
 
@@ -117,7 +117,7 @@ public class ProceduresTest {
 
     @BeforeAll
     void start() {
-        cluster = new TransactionCluster(settings(), "a", "b", "c");
+        cluster = new TransactionCluster("", clientSettings(), List.of("a", "b", "c"));
         transactions = cluster.transactions;
     }
 
@@ -501,7 +501,7 @@ public class ProceduresTest {
                     }
                 }));
         if (fallsBack()) {
-            assertRefused("needs protocol version 8", failureOf(result));
+            assertRefused("cannot run it", failureOf(result));
             return;
         }
         joined(started);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -27,11 +28,17 @@ final class TransactionCluster implements AutoCloseable {
     final Transactions transactions;
 
     TransactionCluster(String settings, String... names) {
-        nodes = new LoopbackCluster(ConfigFactory.parseString("uitto.entities.shared-log = main\n" + settings), names);
+        this(settings, "", List.of(names));
+    }
+
+    TransactionCluster(String settings, String clientSettings, List<String> names) {
+        nodes = new LoopbackCluster(
+                ConfigFactory.parseString("uitto.entities.shared-log = main\n" + settings),
+                names.toArray(String[]::new));
         for (String name : names) {
             start(name, "");
         }
-        client = nodes.startClient("client");
+        client = nodes.startClient("client", clientSettings);
         transactions = Transactions.of(client).withTimeout(TIMEOUT);
     }
 

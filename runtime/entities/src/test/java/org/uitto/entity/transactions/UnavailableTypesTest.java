@@ -15,7 +15,6 @@ import org.uitto.entity.Key;
 import org.uitto.entity.Unique;
 import org.uitto.entity.View;
 import org.uitto.entity.records.RecordBehavior;
-import org.uitto.internal.testing.Waiting;
 import org.uitto.replicated.ReplicationException;
 
 /** Transactions whose types cannot take part. */
@@ -23,20 +22,9 @@ import org.uitto.replicated.ReplicationException;
 class UnavailableTypesTest {
 
     @Test
-    void aClientLearnsThatTheClusterNeedsAnUpgradeOrLacksAType() {
-        try (var cluster =
-                new TransactionCluster("uitto { raft.initial-protocol-version = 6, proxy.give-up-after = 3 s }", "a")) {
+    void aClientLearnsThatTheClusterLacksAType() {
+        try (var cluster = new TransactionCluster("uitto.proxy.give-up-after = 3 s", "a")) {
             Transactions transactions = cluster.transactions;
-            Waiting.waitAtMost(TransactionCluster.TIMEOUT)
-                    .untilAsserted(() -> assertFails(
-                            ReplicationException.NotLeader.class,
-                            () -> transactions.run(tx -> tx.get(Clinic.Owner.KEY, "anna")),
-                            "The transaction for [Owner] was not sent",
-                            "uitto upgrade"));
-            assertFails(
-                    ReplicationException.Rejected.class,
-                    () -> transactions.withIdempotencyKey("anna", "key", "none").run(_ -> 1),
-                    "uitto upgrade");
             assertFails(
                     ReplicationException.NotLeader.class,
                     () -> transactions

@@ -336,15 +336,4 @@ class LargeReadTest {
                     sharding.readRecords(NotebookCluster.key(NotebookCluster.PLAIN), Optional.empty(), TIMEOUT));
         }
     }
-
-    @Test
-    void listsButDoesNotStreamBeforeTheUpgrade() {
-        try (NotebookCluster cluster = start(NotebookCluster.LINE + "uitto.raft.initial-protocol-version = 7", 150)) {
-            assertEquals(150, join(invoices(cluster).all()).size());
-            assertFails(
-                    IllegalStateException.class,
-                    "uitto upgrade",
-                    transactions(cluster).read(new DueByName()));
-        }
-    }
 }

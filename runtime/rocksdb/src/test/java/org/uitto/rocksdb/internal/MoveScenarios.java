@@ -906,16 +906,6 @@ abstract class MoveScenarios {
     }
 
     @Test
-    void aMoveNeedsTheUpgrade() {
-        create("uitto.raft.initial-protocol-version = 6", List.of("a"));
-        ActorSystem<Void> system = start("a", "");
-        join(add(system, "anna", "1"));
-
-        assertRefused("needs protocol version 7", move(system, BOX, "main"));
-        assertEquals(List.of(), layout(system).splits());
-    }
-
-    @Test
     void aWrongNameOfALogIsRefused() {
         create("", List.of("a"));
         ActorSystem<Void> system = start("a", "");

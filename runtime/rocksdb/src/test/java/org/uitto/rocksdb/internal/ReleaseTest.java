@@ -49,14 +49,12 @@ import org.uitto.entity.EntitySplitting;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.Removed;
-import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.reach.internal.PortAllocator;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.EventHandler;
-import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.OldVersions;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicatedBehavior;
@@ -170,7 +168,6 @@ class ReleaseTest {
     private final Map<String, String> addresses = new TreeMap<>();
     private final Map<String, ActorSystem<Void>> running = new HashMap<>();
     private String store = "disk";
-    private int protocolVersion = ProtocolVersion.SIXTH;
     private boolean hasSingleActor;
     private boolean isDurableState;
     private int backupCount;
@@ -482,9 +479,8 @@ class ReleaseTest {
 
     @Tag("thorough")
     @ParameterizedTest
-    @CsvSource({"4, disk", "5, heap"})
-    void aCanaryGetsARemovedFieldBackBeforeTheUpgrade(int version, String kind) {
-        protocolVersion = version;
+    @CsvSource({"disk", "heap"})
+    void aCanaryGetsARemovedFieldBack(String kind) {
         store = kind;
         startWithCredit(500, "a", "b", "c");
         deploy("c", Release.DROPPED);
@@ -502,42 +498,11 @@ class ReleaseTest {
 
     @Tag("thorough")
     @Test
-    void aCanaryGetsTheSourceOfAMigrationBackBeforeTheUpgrade() {
-        protocolVersion = ProtocolVersion.FIFTH;
-        store = "heap";
-        startWithCredit(0, "a", "b", "c");
-        List.of("a", "b", "c").forEach(node -> deploy(node, Release.MIGRATING));
-        lead("c");
-        grant("anna", 7);
-        waitAtMost(TIMEOUT).until(() -> status("c").oldVersions().isComplete());
-        awaitCurrentSnapshot("c");
-        deploy("c", Release.MIGRATED);
-        waitAtMost(TIMEOUT).until(() -> status("c").oldVersions().isComplete());
-        lead("c");
-        awaitCurrentSnapshot("c");
-
-        deploy("c", Release.MIGRATING);
-
-        lead("c");
-        assertEquals(new Filled(1, 7).toString(), grant("anna", READ));
-    }
-
-    @Tag("thorough")
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void peersLearnARemovalFromARestartedCanary(boolean isUpgraded) {
-        protocolVersion = ProtocolVersion.FIFTH;
+    void peersLearnARemovalFromARestartedCanary() {
         isDurableState = true;
         startWithCredit(500, "a", "b", "c");
-        if (isUpgraded) {
-            MembershipChange upgrade = MembershipChange.NONE.agreeingOn(ProtocolVersion.SIXTH);
-            waitAtMost(TIMEOUT)
-                    .until(() -> await(Raft.get(system("a")).operations().changeMembers(KEY.group(), upgrade, TIMEOUT))
-                                    .result()
-                            == MembershipOutcome.Result.DONE);
-            lead("c");
-            snapshot("c");
-        }
+        lead("c");
+        snapshot("c");
         deploy("c", Release.DROPPED);
         waitAtMost(TIMEOUT)
                 .until(
@@ -553,10 +518,8 @@ class ReleaseTest {
     }
 
     @Tag("thorough")
-    @ParameterizedTest
-    @ValueSource(ints = {5, 6})
-    void aRollbackServesNoDefaultInADurableStateUnlessItDeclaresThat(int version) {
-        protocolVersion = version;
+    @Test
+    void aRollbackServesNoDefaultInADurableStateUnlessItDeclaresThat() {
         isDurableState = true;
         startWithCredit(500, "a", "b", "c");
         grant("ben", 7);
@@ -638,9 +601,8 @@ class ReleaseTest {
 
     @Tag("thorough")
     @ParameterizedTest
-    @CsvSource({"5, heap", "6, disk"})
-    void aBackupDuringARolloutHasTheFieldThatTheCanaryHasRemoved(int version, String kind) throws IOException {
-        protocolVersion = version;
+    @CsvSource({"heap", "disk"})
+    void aBackupDuringARolloutHasTheFieldThatTheCanaryHasRemoved(String kind) throws IOException {
         store = kind;
         startWithCredit(500, "a", "b");
         deploy("b", Release.DROPPED);
@@ -654,9 +616,8 @@ class ReleaseTest {
 
     @Tag("thorough")
     @ParameterizedTest
-    @CsvSource({"5, heap", "5, disk", "6, heap", "6, disk"})
-    void aBackupAfterARollbackDoesNotContinueASnapshotWithoutTheField(int version, String kind) throws IOException {
-        protocolVersion = version;
+    @CsvSource({"heap", "disk"})
+    void aBackupAfterARollbackDoesNotContinueASnapshotWithoutTheField(String kind) throws IOException {
         store = kind;
         startWithCredit(500, "a", "b", "c");
         for (int i = 0; i < 1_500; i++) { // On the heap, the snapshot then has several chunks.
@@ -669,7 +630,7 @@ class ReleaseTest {
         system("c").terminate();
         await(system("c").getWhenTerminated());
         BackupReport full = backUp(Optional.empty());
-        grant("cleo", 0); // Below version 6, only a command in the chain shows that a replica has the same log.
+        grant("cleo", 0);
         BackupReport base = backUp(Optional.of(full.file()));
         assertEquals(List.of(), base.wholeAgain());
 
@@ -684,10 +645,8 @@ class ReleaseTest {
     }
 
     @Tag("thorough")
-    @ParameterizedTest
-    @ValueSource(ints = {5, 6})
-    void backupsStayIncrementalWhileAFieldStaysRemoved(int version) {
-        protocolVersion = version;
+    @Test
+    void backupsStayIncrementalWhileAFieldStaysRemoved() {
         startWithCredit(500, "a");
         deploy("a", Release.DROPPED);
         awaitCurrentSnapshot("a");
@@ -747,7 +706,7 @@ class ReleaseTest {
                 "uitto.members",
                 addresses,
                 "uitto.raft.initial-protocol-version",
-                protocolVersion,
+                ProtocolVersion.EIGHTH,
                 "uitto.entities.store",
                 store,
                 "uitto.data-directory",

@@ -188,21 +188,6 @@ class SqlCommandTest {
 
     @Test
     @Tag("thorough")
-    void needsTheEighthVersionExceptForAPlainExport() throws IOException {
-        try (Nodes nodes = start(Nodes.SHARED_LOG + "uitto.raft.initial-protocol-version = 7")) {
-            assertFails(1, "uitto upgrade", nodes.run("sql", SUM));
-            assertFails(1, "uitto upgrade", nodes.run("export", "Invoice", "Customer"));
-            List<String> before = nodes.run("export", "Invoice").lines();
-
-            assertEquals(0, nodes.run("upgrade", "--yes").exitCode());
-
-            assertEquals(5, before.size());
-            assertEquals(before, nodes.run("export", "Invoice", "--one-moment").lines());
-        }
-    }
-
-    @Test
-    @Tag("thorough")
     void listsTheOtherTablesIfNoNodeRunsAType() throws IOException {
         try (Nodes nodes = start(Nodes.SHARED_LOG)) {
             nodes.kill("a");

@@ -171,19 +171,6 @@ class NodeRetirementSimulationTest {
 
     @Tag("thorough")
     @Test
-    void needsProtocolVersionFive() {
-        RepairCluster cluster = RepairCluster.of(1, 4, 1);
-        cluster.isEnabled = false;
-        cluster.settings().initialVersion(4);
-        cluster.nodes().forEach(cluster::start);
-        cluster.run(10);
-
-        assertFails("upgrade", () -> retire(cluster, n(1)));
-        assertEquals(List.of(), retiring(cluster));
-    }
-
-    @Tag("thorough")
-    @Test
     void anInterruptedRetirementOutlastsARestartOfAllNodes() {
         RepairCluster cluster = RepairCluster.balanced(3, 5);
         assertFails("still retiring", () -> retire(cluster, Duration.ZERO, lines::add, n(4), n(5)));

@@ -1,7 +1,6 @@
 package org.uitto.internal.repair;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.internal.repair.RepairCluster.TIMEOUT;
 import static org.uitto.internal.repair.RepairCluster.n;
@@ -19,12 +18,9 @@ import org.uitto.Counter;
 import org.uitto.ReplicatedActor;
 import org.uitto.balance.BalanceGoal;
 import org.uitto.balance.NodesStatus.State;
-import org.uitto.internal.registry.RegistryMessage;
 import org.uitto.internal.settings.RepairSettings;
 import org.uitto.log.GroupId;
-import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 
 /** Automatic repair and balancing on simulated nodes, without any command of an operator unless a test says so. */
@@ -178,26 +174,6 @@ class RepairSimulationTest {
         assertEquals(0, cluster.moveCount);
 
         cluster.join(cluster.operator().nodes().resume(TIMEOUT));
-        cluster.awaitBalanced();
-    }
-
-    @Tag("thorough")
-    @Test
-    void sendsNoNewMessageBeforeTheUpgrade() {
-        RepairCluster cluster = RepairCluster.of(7, 4, 2);
-        cluster.settings().initialVersion(ProtocolVersion.THIRD);
-        cluster.nodes().subList(0, 3).forEach(cluster::start);
-        cluster.startLoad();
-        cluster.world().network().beforeEach((_, message) -> assertFalse(message instanceof RegistryMessage));
-        cluster.start(n(4));
-        cluster.run(20);
-        assertTrue(cluster.isIn(State.STOPPED, "upgrade"));
-
-        cluster.world().network().beforeEach((_, _) -> {});
-        for (GroupId group : cluster.groups) {
-            cluster.join(cluster.operator()
-                    .changeMembers(group.value(), MembershipChange.NONE.agreeingOn(ProtocolVersion.FOURTH), TIMEOUT));
-        }
         cluster.awaitBalanced();
     }
 

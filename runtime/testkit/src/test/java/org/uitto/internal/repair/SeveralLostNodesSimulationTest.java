@@ -20,17 +20,15 @@ import org.uitto.ReplicatedActor;
 import org.uitto.balance.NodesStatus.State;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 
 /** New groups, retirement and automatic repair while several nodes are silent. */
 class SeveralLostNodesSimulationTest {
     private static final List<NodeId> INITIAL = List.of(n(1), n(2), n(3));
 
     /** Returns five nodes without automatic balancing, of which n4 and n5 each vote in one of two groups. */
-    private static RepairCluster fiveNodes(int version) {
+    private static RepairCluster fiveNodes() {
         RepairCluster cluster = RepairCluster.of(1, 5, 2);
         cluster.isEnabled = false;
-        cluster.settings().initialVersion(version);
         cluster.nodes().forEach(cluster::start);
         cluster.startLoad();
         cluster.replace("g0", n(3), n(4));
@@ -45,7 +43,7 @@ class SeveralLostNodesSimulationTest {
 
     @Test
     void aReleaseAddsAGroupAndTheLostNodesAreRetiredAfterwards() {
-        RepairCluster cluster = fiveNodes(ProtocolVersion.PRESENT);
+        RepairCluster cluster = fiveNodes();
         List.of(n(4), n(5)).forEach(cluster::kill);
         INITIAL.forEach(cluster::kill);
 
@@ -62,7 +60,7 @@ class SeveralLostNodesSimulationTest {
     @Tag("thorough")
     @Test
     void aGroupThatWaitsForALostInitialMemberDoesNotBlockItsRetirement() {
-        RepairCluster cluster = fiveNodes(ProtocolVersion.PRESENT);
+        RepairCluster cluster = fiveNodes();
         List.of(n(3), n(4)).forEach(cluster::kill);
         GroupId added = cluster.addGroup("added", List.of(n(1), n(2), n(5)));
         cluster.run(15);
@@ -78,7 +76,7 @@ class SeveralLostNodesSimulationTest {
     @ParameterizedTest
     @ValueSource(strings = {"running", "stopped", "unknown after a disk loss"})
     void aGroupThatOnlySilentNodesHaveIsNotBootstrapped(String state) {
-        RepairCluster cluster = fiveNodes(ProtocolVersion.PRESENT);
+        RepairCluster cluster = fiveNodes();
         List<NodeId> lost = List.of(n(4), n(5));
         GroupId hidden = new GroupId("hidden");
         cluster.stopChecking();
@@ -110,18 +108,6 @@ class SeveralLostNodesSimulationTest {
         String refusal = assertThrows(CompletionException.class, () -> retire(cluster, n(4), n(5)))
                 .toString();
         assertTrue(refusal.contains("hidden] have no leader"), refusal);
-    }
-
-    @Tag("thorough")
-    @Test
-    void beforeTheUpgradeANewGroupWaitsForSilentNodes() {
-        RepairCluster cluster = fiveNodes(ProtocolVersion.SIXTH);
-        List.of(n(4), n(5)).forEach(cluster::kill);
-
-        GroupId added = cluster.addGroup("added", INITIAL);
-        cluster.run(20);
-
-        assertEquals(Optional.empty(), cluster.leaderOf(added));
     }
 
     /** Returns nine nodes with automatic repair, whose three groups have no node in common. */

@@ -20,9 +20,7 @@ import org.uitto.entity.Entity;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.log.GroupId;
-import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.AskableRef;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
@@ -172,26 +170,6 @@ class DelayedFirstCommandTest {
             assertFails(ReplicationException.UnknownOutcome.class, run, repeat);
             change(run, Mode.ACCEPT);
             assertEquals("-once", run.await(orderOnce(run, LONG)));
-        });
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"none", "main"})
-    void anUpgradeFencesTheCommandsOfRunningProxies(String log) {
-        simulate(log, "uitto.raft.initial-protocol-version = 7", (run, leader) -> {
-            MembershipChange upgrade = MembershipChange.NONE.agreeingOn(ProtocolVersion.EIGHTH);
-            run.await(run.cluster().client().operations().changeMembers(groupOf(log), upgrade, LONG));
-            change(run, Mode.THROW);
-            SimulatedNetwork network = run.cluster().world().network();
-            network.slow(new SimulatedNetwork.Link(EntityTypesCluster.CLIENT, leader), Duration.ofSeconds(2));
-            assertFails(TimeoutException.class, run, orderOnce(run, SHORT));
-
-            assertFails(ReplicationException.Rejected.class, run, on(run, leader, () -> orderOnce(run, LONG)));
-            run.await(on(run, leader, () -> ask(run, Mode.ACCEPT)));
-            network.healAll();
-            run.runFor(Duration.ofSeconds(15));
-
-            assertEquals("", run.await(ask(run, Mode.ACCEPT)));
         });
     }
 

@@ -1,7 +1,6 @@
 package org.uitto.testkit.entity;
 
 import static java.util.Collections.nCopies;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -133,55 +132,49 @@ class EntityLifeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"CONSTANT, heap, 4", "NULL, disk, 5", "MUTABLE, disk, 4", "DURABLE, heap, 5", "RECOVERED, disk, 5"})
-    void aRebuildWithTheSameHandlerChangesNothingWhileLivesEndAndStart(Kind kind, String store, int version) {
+    @CsvSource({"CONSTANT, heap", "NULL, disk", "MUTABLE, disk", "DURABLE, heap", "RECOVERED, disk"})
+    void aRebuildWithTheSameHandlerChangesNothingWhileLivesEndAndStart(Kind kind, String store) {
         Tally tally = new Tally(kind);
         tally.hasTimers = false;
-        simulate(
-                tally,
-                "uitto.entities.store = " + store + ", uitto.raft.initial-protocol-version = " + version,
-                run -> {
-                    Map<String, Model> models = new HashMap<>();
-                    IDS.forEach(id -> models.put(id, new Model()));
-                    for (int round = 0; round < 24; round++) {
-                        String id = IDS.get(round % IDS.size());
-                        Model model = models.computeIfAbsent(id, _ -> new Model());
-                        CompletableFuture<RebuildReport> report = (round % 3 == 0
-                                        ? rebuild(run)
-                                        : rebuild(run).only(id))
-                                .run()
-                                .toCompletableFuture();
-                        if (round == 8) {
-                            run.cluster().faults().handOver();
-                        } else if (round == 12) {
-                            run.await(run.split(KEY, KEY.sliceOf(id)));
-                        } else if (round % 7 == 6) {
-                            run.await(run.cluster()
-                                    .typeOnRunningNode(KEY)
-                                    .erasure()
-                                    .erase(KEY, id, TIMEOUT));
-                            model.current = ABSENT;
-                        }
-                        List<Seen> expected = new ArrayList<>();
-                        List<CompletionStage<Seen>> replies = new ArrayList<>();
-                        while (!report.isDone()) {
-                            assertTrue(replies.size() < 2_000, "The rebuild must finish although lives keep changing");
-                            if (run.random().chance(0.03)) {
-                                run.await(run.entityRefFor(KEY, id).delete(TIMEOUT));
-                                model.current = ABSENT;
-                            }
-                            List<Integer> amounts = randomAmounts(run.random(), kind);
-                            expected.add(model.add(amounts));
-                            replies.add(send(run, id, amounts));
-                            run.runFor(Duration.ofMillis(1 + run.random().below(3)));
-                        }
-                        assertEquals(expected, replies.stream().map(run::await).toList());
-                        assertUnchanged(run.await(report));
-                        assertEquals(model.current, add(run, id));
+        simulate(tally, "uitto.entities.store = " + store, run -> {
+            Map<String, Model> models = new HashMap<>();
+            IDS.forEach(id -> models.put(id, new Model()));
+            for (int round = 0; round < 24; round++) {
+                String id = IDS.get(round % IDS.size());
+                Model model = models.computeIfAbsent(id, _ -> new Model());
+                CompletableFuture<RebuildReport> report = (round % 3 == 0
+                                ? rebuild(run)
+                                : rebuild(run).only(id))
+                        .run()
+                        .toCompletableFuture();
+                if (round == 8) {
+                    run.cluster().faults().handOver();
+                } else if (round == 12) {
+                    run.await(run.split(KEY, KEY.sliceOf(id)));
+                } else if (round % 7 == 6) {
+                    run.await(run.cluster().typeOnRunningNode(KEY).erasure().erase(KEY, id, TIMEOUT));
+                    model.current = ABSENT;
+                }
+                List<Seen> expected = new ArrayList<>();
+                List<CompletionStage<Seen>> replies = new ArrayList<>();
+                while (!report.isDone()) {
+                    assertTrue(replies.size() < 2_000, "The rebuild must finish although lives keep changing");
+                    if (run.random().chance(0.03)) {
+                        run.await(run.entityRefFor(KEY, id).delete(TIMEOUT));
+                        model.current = ABSENT;
                     }
-                    restartAll(run);
-                    models.forEach((id, model) -> assertEquals(model.current, add(run, id)));
-                });
+                    List<Integer> amounts = randomAmounts(run.random(), kind);
+                    expected.add(model.add(amounts));
+                    replies.add(send(run, id, amounts));
+                    run.runFor(Duration.ofMillis(1 + run.random().below(3)));
+                }
+                assertEquals(expected, replies.stream().map(run::await).toList());
+                assertUnchanged(run.await(report));
+                assertEquals(model.current, add(run, id));
+            }
+            restartAll(run);
+            models.forEach((id, model) -> assertEquals(model.current, add(run, id)));
+        });
     }
 
     @ParameterizedTest
@@ -236,18 +229,6 @@ class EntityLifeTest {
     }
 
     @Test
-    void theLeaderKeepsNoNumberThatItsProtocolVersionCannotLog() {
-        Wallet.kit("uitto.raft.initial-protocol-version = 2").replay("1", run -> {
-            assertEquals(
-                    5L,
-                    run.await(run.entityRefFor(Wallet.KEY, "anna")
-                            .<Long>ask(replyTo -> new Wallet.Add(5, replyTo), TIMEOUT)));
-
-            assertDoesNotThrow(run::settle, "The replicas must have equal states");
-        });
-    }
-
-    @Test
     void aLargeStateIsReplayedInPlaceWithoutReachingTheNextLife() {
         simulate(new Tally(Kind.MUTABLE), "", run -> {
             Model model = new Model();
@@ -293,31 +274,28 @@ class EntityLifeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"heap, 4", "disk, 5"})
-    void aRebuildStartsTheTimersOfAFinishedImportOnly(String store, int version) {
+    @CsvSource({"heap", "disk"})
+    void aRebuildStartsTheTimersOfAFinishedImportOnly(String store) {
         Tally tally = new Tally(Kind.CONSTANT);
         tally.hasTimers = false;
-        simulate(
-                tally,
-                "uitto.entities.store = " + store + ", uitto.raft.initial-protocol-version = " + version,
-                run -> {
-                    add(run, "native", 77);
-                    importEvents(run, "finished at once", 0, true, 77);
-                    importEvents(run, "finished later", 0, false, 77);
-                    importEvents(run, "finished later", 1, true);
-                    importEvents(run, "running", 0, false, 77);
-                    run.await(run.split(KEY, 1));
-                    restartAll(run);
-                    tally.hasTimers = true;
+        simulate(tally, "uitto.entities.store = " + store, run -> {
+            add(run, "native", 77);
+            importEvents(run, "finished at once", 0, true, 77);
+            importEvents(run, "finished later", 0, false, 77);
+            importEvents(run, "finished later", 1, true);
+            importEvents(run, "running", 0, false, 77);
+            run.await(run.split(KEY, 1));
+            restartAll(run);
+            tally.hasTimers = true;
 
-                    assertUnchanged(run.await(rebuild(run).run()));
-                    run.runFor(TIMER_DELAY);
+            assertUnchanged(run.await(rebuild(run).run()));
+            run.runFor(TIMER_DELAY);
 
-                    for (String id : List.of("native", "finished at once", "finished later")) {
-                        assertEquals(2, add(run, id).sequenceNr(), id);
-                    }
-                    assertEquals(new Seen(DUE, 1), add(run, "running"));
-                });
+            for (String id : List.of("native", "finished at once", "finished later")) {
+                assertEquals(2, add(run, id).sequenceNr(), id);
+            }
+            assertEquals(new Seen(DUE, 1), add(run, "running"));
+        });
     }
 
     @Test

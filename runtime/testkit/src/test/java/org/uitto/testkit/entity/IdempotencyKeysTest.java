@@ -249,26 +249,6 @@ class IdempotencyKeysTest {
         });
     }
 
-    @Test
-    void aGroupThatIsNotUpgradedRejectsKeys() {
-        Wallet.kit("").replay("1", run -> {
-            run.cluster().settings().initialVersion(3);
-            restartAll(run);
-            run.cluster()
-                    .nodes()
-                    .forEach(node -> run.cluster()
-                            .processOf(node)
-                            .ifPresent(process -> process.execute(
-                                    () -> process.raft().start(ReplicatedActor.of("old", Wallet::new)))));
-            run.runFor(Duration.ofSeconds(2));
-
-            String failure = failureOf(
-                            run, add(run.cluster().client().withIdempotencyKey(Command.class, "old", "key"), 1))
-                    .toString();
-            assertTrue(failure.contains("uitto upgrade"), failure);
-        });
-    }
-
     /** Each command adds 1, so the replies of different keys must be different. */
     @Tag("thorough")
     @ParameterizedTest

@@ -223,9 +223,9 @@ class KeyedRepliesTest {
     }
 
     @Test
-    void keysOfTheFourthVersionOutliveTheUpgrade() {
+    void keysOutliveTheUpgrade() {
         simulate(run -> {
-            run.cluster().settings().initialVersion(ProtocolVersion.FOURTH);
+            run.cluster().settings().initialVersion(ProtocolVersion.EIGHTH);
             restartAll(run);
             run.cluster()
                     .nodes()
@@ -242,7 +242,7 @@ class KeyedRepliesTest {
             run.await(run.cluster()
                     .client()
                     .operations()
-                    .changeMembers("old", MembershipChange.NONE.agreeingOn(ProtocolVersion.FIFTH), TIMEOUT));
+                    .changeMembers("old", MembershipChange.NONE.agreeingOn(ProtocolVersion.NINTH), TIMEOUT));
             run.runFor(Duration.ofMillis(500));
 
             assertEquals("1", run.await(ask(keys.apply("old"), Kind.REPLY, "a", "b")));

@@ -15,9 +15,8 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.LoopbackCluster;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityRef;
@@ -33,12 +32,10 @@ import org.uitto.testkit.entity.Office.Task;
 class RemoteStashedAskTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    @ParameterizedTest
-    @ValueSource(ints = {4, 5})
-    void aClientGetsTheErrorOrALargeReply(int version, @TempDir Path folder) {
+    @Test
+    void aClientGetsTheErrorOrALargeReply(@TempDir Path folder) {
         int port = LoopbackCluster.nextFreePort();
-        Config settings = ConfigFactory.parseString(
-                        "uitto.entities.shared-log = none, uitto.raft.initial-protocol-version = " + version)
+        Config settings = ConfigFactory.parseString("uitto.entities.shared-log = none")
                 .withFallback(Office.REGISTRATIONS)
                 .withFallback(OneNode.patientSettings(folder, port));
         ActorSystem<Void> node = ActorSystem.create(Behaviors.empty(), "offices", settings);
@@ -52,14 +49,14 @@ class RemoteStashedAskTest {
                         .withFallback(settings.withoutPath("uitto.node").withoutPath("uitto.members")));
         try {
             ClusterSharding.get(node).init(Office.entity());
-            check(ClusterSharding.get(client).entityRefFor(Office.KEY, "a"), version);
+            check(ClusterSharding.get(client).entityRefFor(Office.KEY, "a"));
         } finally {
             ActorTestKit.shutdown(client, TIMEOUT);
             ActorTestKit.shutdown(node, TIMEOUT);
         }
     }
 
-    private static void check(EntityRef<Command> office, int version) {
+    private static void check(EntityRef<Command> office) {
         String large = "x".repeat(400_000);
         join(office.<Records>ask(replyTo -> new Order("close", replyTo), TIMEOUT));
         var failing = office.<Records>ask(replyTo -> new Task("throw", replyTo), TIMEOUT);
@@ -76,9 +73,7 @@ class RemoteStashedAskTest {
         assertTrue(error.contains("Out of paper"), error);
         Throwable reuse =
                 assertThrows(CompletionException.class, () -> join(reused)).getCause();
-        if (version == 5) {
-            assertInstanceOf(ReplicationException.IdempotencyKeyReused.class, reuse);
-        }
+        assertInstanceOf(ReplicationException.IdempotencyKeyReused.class, reuse);
     }
 
     private static Records join(CompletionStage<Records> reply) {

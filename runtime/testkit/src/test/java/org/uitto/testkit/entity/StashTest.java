@@ -21,8 +21,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.log.GroupId;
-import org.uitto.log.MembershipChange;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.protocol.ReplicaInput.MemoryReport;
 import org.uitto.testkit.entity.Office.Order;
@@ -419,22 +417,6 @@ class StashTest {
                 () -> assertEquals(
                         List.of("schedule two", "first fired", "second fired"),
                         recordsAfterTheLimit("schedule two", "passivate")));
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {ProtocolVersion.FOURTH, ProtocolVersion.FIFTH})
-    void aTimerThatWasStashedAtTheFourthVersionIsHandledAtItsRelease(int versionAtRelease) {
-        simulate("uitto.raft.initial-protocol-version = 4", () -> {
-            order("at");
-            runFor(70);
-            run.await(run.cluster()
-                    .client()
-                    .operations()
-                    .changeMembers(KEY.group(), MembershipChange.NONE.agreeingOn(versionAtRelease), TIMEOUT));
-            runFor(1);
-
-            assertEquals(List.of("at fired"), recordsAfterOpening());
-        });
     }
 
     @Test

@@ -16,7 +16,6 @@ import io.etcd.jetcd.Client;
 import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.ElectionGrpc;
 import io.etcd.jetcd.options.PutOption;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
@@ -152,18 +151,6 @@ class AuthTest {
         String error = Objects.requireNonNull(users.get(user)).error(path, request);
 
         assertEquals(isPermitted ? "" : DENIED, error.replaceFirst(".* desc = ", ""));
-    }
-
-    @Tag("thorough")
-    @Test
-    void aStoreOfAnEarlierReleaseGetsNoUsersBeforeItIsUpgraded(@TempDir Path data) throws IOException {
-        start(data, Map.of("uitto.raft.initial-protocol-version", 1)).close();
-
-        try (EmbeddedEtcd old = start(data, Map.of())) {
-            JsonClient client = JsonClient.of(old.endpoint());
-            client.ok("auth/disable", "{}");
-            assertEquals(EtcdError.NOT_UPGRADED.message(), client.error("auth/role/add", "{'name':'team'}"));
-        }
     }
 
     @Test

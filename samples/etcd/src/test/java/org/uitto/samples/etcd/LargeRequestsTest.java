@@ -18,7 +18,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Requests that cover five values of 1 MB, on a node with protocol version 1 and the shortest history. */
+/** Requests that cover five values of 1 MB, on a node with  the shortest history. */
 @Tag("thorough")
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -33,15 +33,7 @@ class LargeRequestsTest {
 
     @BeforeAll
     void start(@TempDir Path folder) {
-        etcd = AuthTest.start(
-                folder,
-                Map.of(
-                        "uitto-etcd.history.revisions",
-                        1,
-                        "uitto-etcd.store-bytes",
-                        5_500_000,
-                        "uitto.raft.initial-protocol-version",
-                        1));
+        etcd = AuthTest.start(folder, Map.of("uitto-etcd.history.revisions", 1, "uitto-etcd.store-bytes", 5_500_000));
         client = JsonClient.of(etcd.endpoint());
     }
 

@@ -82,15 +82,11 @@ public enum ClusterPreset {
         World world = World.ofSeed(seed);
         SeededRandom random = world.random("setup for " + base());
         if (base() == PROGRAMS || base() == RELEASES) {
-            int version = operations.contains(Operation.UPGRADE)
-                    ? (int) random.between(ProtocolVersion.FOURTH, ProtocolVersion.PRESENT - 1)
-                    : ProtocolVersion.PRESENT;
+            int version = operations.contains(Operation.UPGRADE) ? ProtocolVersion.EIGHTH : ProtocolVersion.PRESENT;
             ClusterSetup setup = ClusterSetup.drawn(random, operations, actionCount, 0.5, true, version);
             return ClusterSimulation.run(ProgramWorkload.cluster(world, withSharing(world, setup), null), action);
         }
-        int version = random.chance(0.5)
-                ? (int) random.between(ProtocolVersion.FIRST, ProtocolVersion.THIRD)
-                : ProtocolVersion.PRESENT;
+        int version = random.chance(0.5) ? ProtocolVersion.EIGHTH : ProtocolVersion.PRESENT;
         ClusterSetup setup = ClusterSetup.drawn(random, operations, actionCount, 0.9, random.chance(0.5), version);
         return ClusterSimulation.run(ChainWorkload.cluster(world, setup), action);
     }

@@ -21,7 +21,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.uitto.core.PeerMessage;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.internal.proxy.ReadOnlyRequest;
 import org.uitto.role.internal.RaftSettings;
@@ -48,7 +47,7 @@ class FollowerReadTest {
     private final List<NodeId> leaders = new ArrayList<>();
 
     /** Returns the nodes, with the leader first. */
-    private List<NodeId> start(int count, int version) {
+    private List<NodeId> start(int count) {
         List<NodeId> nodes = IntStream.rangeClosed(1, count)
                 .mapToObj(i -> new NodeId("n" + i))
                 .collect(Collectors.toList());
@@ -56,7 +55,6 @@ class FollowerReadTest {
                 HEARTBEAT, ELECTION_MIN, ELECTION_MIN.multipliedBy(2), ELECTION_MIN, 4_096, 2, 64_000, 10_000, 100, 64);
         var cluster =
                 new SingleGroupCluster(world, system, List.copyOf(nodes), settings, Long.MAX_VALUE, this::observerOf);
-        cluster.settings().initialVersion(version);
         world.network().conditions(NetworkConditions.calm().withDelay(DELAY, DELAY));
         for (NodeId node : nodes) {
             cluster.start(node, ReplicatedRegisters::new);
@@ -111,7 +109,7 @@ class FollowerReadTest {
 
     @Test
     void aReadOnOneOfThreeVotersTakesTwoMessages() {
-        List<NodeId> nodes = start(3, ProtocolVersion.EIGHTH);
+        List<NodeId> nodes = start(3);
         senders.clear();
         long startNanos = world.nowNanos();
 
@@ -122,9 +120,9 @@ class FollowerReadTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3,2", "3,7", "3,8", "5,8"})
-    void aReadAfterAWriteWaitsNeitherForASlowDiskNorForTheNextHeartbeat(int count, int version) {
-        NodeId slow = start(count, version).get(1);
+    @CsvSource({"3", "5"})
+    void aReadAfterAWriteWaitsNeitherForASlowDiskNorForTheNextHeartbeat(int count) {
+        NodeId slow = start(count).get(1);
         world.disks().of(slow).conditions(new DiskConditions(20_000_000, 20_000_000, 0, 0, 0));
 
         for (int i = 0; i < 10; i++) {

@@ -20,7 +20,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityErasure;
-import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ErasureStatus;
@@ -329,26 +328,6 @@ class DurableMessagesTest {
         runFor(1);
         send("B/s", "A/other", "1");
         assertReceived("B/s", "A/other", "1");
-    }
-
-    @Test
-    void bothSidesNeedTheFourthVersion() {
-        cluster.settings().initialVersion(3);
-        cluster.startAll();
-        String refusal = String.valueOf(assertThrows(CompletionException.class, () -> send("solo", "A/r", "1")));
-        assertTrue(refusal.contains("uitto upgrade"), refusal);
-
-        upgrade("solo");
-        send("solo", "A/r", "2");
-        assertReceived("solo", "A/r");
-        assertProblem("solo", Kind.UNDELIVERED, "uitto upgrade");
-        upgrade(A);
-        assertReceived("solo", "A/r", "2");
-    }
-
-    private void upgrade(String group) {
-        cluster.join(cluster.client().operations().changeMembers(group, MembershipChange.NONE.agreeingOn(4), TIMEOUT));
-        runFor(1);
     }
 
     @Test

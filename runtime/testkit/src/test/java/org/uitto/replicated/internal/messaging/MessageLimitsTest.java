@@ -95,11 +95,9 @@ class MessageLimitsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"open, 5", "stop, 5", "delete, 5", "open, 4", "delete, 4"})
-    void aStashThatIsLargerThanAnEntryReturnsToTheInboxInOrder(String action, int version) {
-        create("");
-        cluster.settings().initialVersion(version);
-        cluster.startAll();
+    @CsvSource({"open", "stop", "delete"})
+    void aStashThatIsLargerThanAnEntryReturnsToTheInboxInOrder(String action) {
+        start("");
         List<String> texts = texts(5, 0);
         stash("A/r", texts.stream().map(text -> text + " ".repeat(20_000)).toList());
         AtomicInteger attempts = new AtomicInteger();

@@ -36,7 +36,6 @@ import org.uitto.entity.SimulatedEntityType;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ErasureStatus;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.Retirement;
@@ -444,14 +443,6 @@ class ReleaseWithOtherTypesTest {
         release("A", "B", "solo");
         cluster.restartAll();
         assertEquals(List.of("kept"), cluster.linesOf("B/s").texts("sent", "A/r"));
-    }
-
-    @Test
-    void retiringNeedsProtocolVersionFive() {
-        cluster.settings().initialVersion(ProtocolVersion.FOURTH);
-        removeB();
-
-        assertRefused("needs protocol version 5");
     }
 
     @ParameterizedTest

@@ -13,7 +13,6 @@ import org.uitto.balance.NodesStatus;
 import org.uitto.internal.settings.RepairSettings;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.internal.world.World;
 
@@ -40,7 +39,6 @@ final class AutomaticRepair {
 
     /** Starts with three {@code members}, and returns the nodes that run at the end. */
     List<NodeId> run(List<NodeId> members) {
-        commands.upgrade(ProtocolVersion.FOURTH);
         cluster.histories().requireVoters(VOTERS);
         for (NodeId node : running) {
             if (!members.contains(node)) {

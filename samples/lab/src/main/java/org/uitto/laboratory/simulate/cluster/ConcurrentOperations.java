@@ -13,7 +13,6 @@ import org.uitto.entity.RebuildReport;
 import org.uitto.entity.SimulatedEntityType;
 import org.uitto.entity.internal.layout.Split;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.internal.world.World;
@@ -49,8 +48,6 @@ final class ConcurrentOperations {
         world.network().conditions(ClusterFaults.GOOD_CONDITIONS);
         Stream.concat(setup.machines().stream(), setup.clients().stream()).forEach(cluster::start);
         commands.connectTo(setup.machines());
-        commands.upgrade(
-                setup.operations().contains(Operation.REBUILD) ? ProtocolVersion.FOURTH : ProtocolVersion.THIRD);
         cluster.clients().setIdle(true);
         cluster.workload().populate();
         cluster.clients().setIdle(false);
@@ -93,7 +90,7 @@ final class ConcurrentOperations {
             }
             case REBUILD -> cluster.addOperation(rebuild(1 + random.below(12)));
             case BACKUP -> commands.startBackup();
-            case UPGRADE -> commands.upgrade(ProtocolVersion.PRESENT);
+            case UPGRADE -> commands.upgrade();
             case ERASE -> cluster.erasures().startErasure();
             case MOVE -> commands.balance(Draws.any(random, setup.members()));
             case CHANGE_STORE -> changeStore();

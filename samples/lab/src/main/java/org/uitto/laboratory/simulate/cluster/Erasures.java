@@ -9,7 +9,6 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.uitto.entity.EntityErasure;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ErasureStatus;
 import org.uitto.replicated.internal.protocol.ErasureProgress;
 
@@ -45,7 +44,6 @@ public final class Erasures {
 
     /** Erases one entity completely. */
     void eraseOne() {
-        commands.upgrade(ProtocolVersion.THIRD);
         while (!startErasure()) {
             cluster.workload().populate();
         }
@@ -55,9 +53,6 @@ public final class Erasures {
     /** Waits until the requested erasures are complete. */
     void complete() {
         cluster.awaitOperations();
-        if (!requested.isEmpty() && !commands.membersOfAllGroups().equals(commands.contacts())) {
-            commands.upgrade(ProtocolVersion.FOURTH); // Only then do former members delete their copies.
-        }
 
         EntityErasure erasure = commands.process().entities().erasure();
         for (String id : requested) {

@@ -14,7 +14,6 @@ import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.internal.cluster.SimulatedCluster;
 import org.uitto.testkit.internal.world.World;
@@ -89,7 +88,7 @@ public final class MixedOperations {
             case BACKUP -> cluster.retry("No backup succeeded", () -> commands.backUp(Optional.empty(), false));
             case RECOVER -> recover(Draws.any(random, commands.groups()));
             case RESTART -> {}
-            case UPGRADE -> commands.upgrade(ProtocolVersion.PRESENT);
+            case UPGRADE -> commands.upgrade();
         }
     }
 
@@ -164,7 +163,6 @@ public final class MixedOperations {
             commands.requireNoSplit();
             return parent;
         }
-        commands.upgrade(ProtocolVersion.THIRD);
         EntityGroup slices = commands.layout().groups(cluster.key()).stream()
                 .filter(group -> group.name().equals(parent))
                 .findFirst()
@@ -180,7 +178,6 @@ public final class MixedOperations {
 
     /** All voters of {@code group} are lost. Its learner survives, but may have missed splits. Every other group keeps a member. */
     private void recover(String group) {
-        commands.upgrade(ProtocolVersion.THIRD);
         addLearner(group);
         List<NodeId> lost = List.copyOf(commands.configurationOf(group).voters());
         List<NodeId> learners = learnersOf(group);
@@ -223,10 +220,7 @@ public final class MixedOperations {
                 .filter(node -> !members.isMember(node))
                 .flatMap(node -> commands.status(node, group).stream())
                 .allMatch(status -> status.group().lastLog().term() == 0);
-        if (!isDeleted.getAsBoolean()) {
-            commands.upgrade(ProtocolVersion.FOURTH);
-            cluster.await("A former member did not delete its data", isDeleted, () -> group);
-        }
+        cluster.await("A former member did not delete its data", isDeleted, () -> group);
     }
 
     private void loseAndRecover(String group, List<NodeId> lost, List<NodeId> learners) {
@@ -235,8 +229,7 @@ public final class MixedOperations {
         lost.forEach(cluster::wipe);
         running.removeAll(lost);
         world.runFor(Duration.ofSeconds(2));
-        // Before version 4 there is no node registry, from which a survivor would learn where its former groups are
-        // now.
+        // A survivor may not know where its former groups are now.
         learners.forEach(node -> cluster.settings().configure(node, List.of(), cluster.nodes()));
         learners.forEach(cluster::start);
         commands.connectTo(List.copyOf(running));

@@ -29,6 +29,7 @@ import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.recovery.RecoveryOutcome;
 import org.uitto.recovery.RecoveryPlan;
 import org.uitto.replicated.MembershipOutcome;
@@ -292,11 +293,11 @@ public final class OperatorCommands {
                 outcome);
     }
 
-    /** Makes all groups use at least this protocol version. */
-    public void upgrade(int version) {
+    /** Makes all groups use the newest protocol version. */
+    public void upgrade() {
         for (String group : groups()) {
-            if (configurationOf(group).version() < version) {
-                changeMembers(group, MembershipChange.NONE.agreeingOn(version));
+            if (configurationOf(group).version() < ProtocolVersion.PRESENT) {
+                changeMembers(group, MembershipChange.NONE.agreeingOn(ProtocolVersion.PRESENT));
             }
         }
     }

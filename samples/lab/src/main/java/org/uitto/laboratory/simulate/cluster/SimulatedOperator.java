@@ -14,7 +14,6 @@ import org.uitto.entity.internal.layout.Split;
 import org.uitto.laboratory.simulate.cluster.OperatorCommands.Backup;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.GroupStatus;
@@ -145,7 +144,7 @@ public final class SimulatedOperator {
             case CLOCK_JUMP -> jumpClock();
             case RESTART -> restart();
             case LOST_DISK -> replaceDisks(some(members, 1));
-            case UPGRADE -> commands.upgrade(ProtocolVersion.PRESENT);
+            case UPGRADE -> commands.upgrade();
             case SPLIT -> split();
             case ERASE -> nodes.erasures().eraseOne();
             case AUTOMATIC_REPAIR -> gather(new AutomaticRepair(nodes).run(members));
@@ -159,7 +158,6 @@ public final class SimulatedOperator {
             commands.requireNoSplit();
             return;
         }
-        commands.upgrade(ProtocolVersion.THIRD);
         commands.split(random.below(EntityTypeKey.SLICES));
     }
 

@@ -95,10 +95,7 @@ record Program(Style style, StateKind state, Set<Feature> features, List<String>
             state = state == StateKind.NULL ? StateKind.IMMUTABLE : state;
         }
 
-        if (operations.contains(Operation.UPGRADE) && operations.contains(Operation.UPDATE)) {
-            features.remove(Feature.KEYS); // In version 4, a repeat with changed classes is a different command.
-        }
-        if (features.contains(Feature.JACKSON) || operations.contains(Operation.UPGRADE)) {
+        if (features.contains(Feature.JACKSON)) {
             features.remove(Feature.NO_IDS);
         }
         return new Program(style, state, features, settings(random, features), operations);
@@ -134,13 +131,11 @@ record Program(Style style, StateKind state, Set<Feature> features, List<String>
         return has(Operation.UPDATE) && style == Style.DURABLE_STATE && has(Feature.DECLARED_VERSIONS);
     }
 
-    /** Adds unique constraints, unless an operation needs several groups or an old protocol version. */
+    /** Adds unique constraints, unless an operation needs several groups. */
     Program withUniqueKeys() {
         Set<Feature> all = EnumSet.of(Feature.UNIQUE);
         all.addAll(features);
-        return has(Operation.SPLIT) || has(Operation.UPGRADE)
-                ? this
-                : new Program(style, state, all, settings, operations);
+        return has(Operation.SPLIT) ? this : new Program(style, state, all, settings, operations);
     }
 
     boolean has(Feature feature) {

@@ -96,9 +96,6 @@ final class ProgramRequests {
         if (hasKey && action.kind() == Kind.ADD && random.chance(0.2)) {
             List<Long> reversed = new ArrayList<>(action.items());
             Collections.reverse(reversed);
-            if (program.has(Operation.UPGRADE)) { // Version 4 ignores the order of a Collection.
-                reversed.add(1L);
-            }
             request.sharesKey = true;
             after(
                     zeroOrUpTo(2_000),

@@ -44,7 +44,6 @@ import org.uitto.laboratory.simulate.cluster.Workload;
 import org.uitto.laboratory.simulate.program.Program.Feature;
 import org.uitto.laboratory.simulate.program.Values.Kind;
 import org.uitto.laboratory.simulate.program.Values.View;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.MessageStatus;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.internal.cluster.DetectedBug;
@@ -375,7 +374,7 @@ public final class ProgramWorkload implements Workload {
         types.checkStreams();
         sentSinceCheck = 0;
         transactions.onCheck();
-        cluster.commands().upgrade(ProtocolVersion.PRESENT); // A restore or a split may have left an old version.
+        cluster.commands().upgrade(); // A restore or a split may have left an old version.
         ActorSystem<?> system = operator().process().system();
         List<EventEnvelope<EntityEvent>> stream = readAll(this::events);
         List<EntityEvent> events = stream.stream().map(EventEnvelope::event).toList();

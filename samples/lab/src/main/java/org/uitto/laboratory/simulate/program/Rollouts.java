@@ -172,14 +172,12 @@ final class Rollouts {
         boolean removes = Stream.of(Edit.REMOVE_JDK_FIELD, Edit.REMOVE_MIGRATION)
                 .anyMatch(edit -> next.contains(edit) && !before.contains(edit));
         boolean fills = next.contains(Edit.FILL_FIELD) && !before.contains(Edit.FILL_FIELD);
-        // Only protocol version 6 records what a rollback of these edits needs.
-        boolean mayRollBack = !program.has(Operation.UPGRADE) || !(removes || fills);
-        boolean isCanary = mayRollBack && chooses(0.2, ReleasePlan.FILLED_CANARY, ReleasePlan.DURABLE_CANARY);
+        boolean isCanary = chooses(0.2, ReleasePlan.FILLED_CANARY, ReleasePlan.DURABLE_CANARY);
         List<NodeId> updated =
                 isCanary ? List.of(Draws.any(random, membersOf(commands.groups().getFirst()))) : machines;
         deploy(next, updated);
         types.checkService();
-        if (isCanary || (mayRollBack && chooses(0.3, ReleasePlan.REMOVAL, ReleasePlan.UNUSED_FIELD))) {
+        if (isCanary || chooses(0.3, ReleasePlan.REMOVAL, ReleasePlan.UNUSED_FIELD)) {
             cluster.count(isCanary ? "RELEASE: CANARY ROLLED BACK" : "RELEASE: ROLLED BACK");
             cluster.faults().handOver();
             cluster.clients().burstSoon(4);

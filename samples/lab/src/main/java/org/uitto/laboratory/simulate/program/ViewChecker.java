@@ -32,7 +32,6 @@ import org.uitto.laboratory.simulate.program.Program.Feature;
 import org.uitto.laboratory.simulate.program.Values.Entry;
 import org.uitto.laboratory.simulate.program.Values.View;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicationException;
@@ -116,12 +115,8 @@ final class ViewChecker {
         long bucket = random.chance(0.5) ? ANY_BUCKET : random.below(3);
         long bound = random.chance(0.6) ? Long.MIN_VALUE : random.below(bucket == ANY_BUCKET ? 3 : 50);
         int pageSize = random.chance(0.5) || view == CartView.LARGE ? ViewQuery.MAX_PAGE_ROWS : 1 + random.below(3);
-        boolean isMerged = bucket != ANY_BUCKET && hasSixthVersion() && random.chance(0.5);
+        boolean isMerged = bucket != ANY_BUCKET && random.chance(0.5);
         return new Query(view, isMerged ? EVEN_BUCKETS : bucket, bound, random.chance(0.5), pageSize, level);
-    }
-
-    private boolean hasSixthVersion() {
-        return cluster.setup().initialVersion() >= ProtocolVersion.SIXTH;
     }
 
     /** Sends a random query. */
@@ -193,7 +188,7 @@ final class ViewChecker {
 
     /** Some queries find their rows through the distinct buckets, so that a missing or repeated one shows under faults too. */
     private CompletionStage<Boolean> readAll(Query query, ViewQuery<Entry> selected, List<Row> rows) {
-        if (query.bucket != ANY_BUCKET || query.pageSize != 3 || !hasSixthVersion()) {
+        if (query.bucket != ANY_BUCKET || query.pageSize != 3) {
             return readPages(selected, query.pageSize, Optional.empty(), rows);
         }
         return selected.distinct(ViewQuery.MAX_DISTINCT_VALUES, TIMEOUT).thenCompose(buckets -> {
@@ -246,7 +241,7 @@ final class ViewChecker {
                             "A result is partial without skipFailed",
                             query);
                     cluster.count("OUTCOME: ENTITY SKIPPED");
-                } else if (query.bucket == ANY_BUCKET && !query.isDescending && hasSixthVersion()) {
+                } else if (query.bucket == ANY_BUCKET && !query.isDescending) {
                     checkSkipAndDistinct(operator.entities().query(view.view).from(query.bound), expected);
                 }
             }

@@ -21,7 +21,6 @@ import org.uitto.log.EntryBatch;
 import org.uitto.log.LogMutation.EntriesAppended;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.log.StoredSnapshot;
 
 /** The rules of a follower (paper §5.2, §5.3). */
@@ -199,10 +198,9 @@ public final class FollowerRules extends Rules<Follower> {
 
     /** Returns whether the leader can probably confirm a read index together with this node; see {@link ReadRules#readIndexFor}. */
     public boolean mayRequestReadIndex() {
-        return node.configuration().version() >= ProtocolVersion.EIGHTH
-                && state.leader()
-                        .filter(leader -> node.configuration().isQuorum(Set.of(leader, node.self())))
-                        .isPresent();
+        return state.leader()
+                .filter(leader -> node.configuration().isQuorum(Set.of(leader, node.self())))
+                .isPresent();
     }
 
     /**

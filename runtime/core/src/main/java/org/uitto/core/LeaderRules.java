@@ -30,7 +30,6 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
 import org.uitto.log.Payloads;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.log.SnapshotInfo;
 import org.uitto.log.StoredSnapshot;
 import org.uitto.log.TermAndVote;
@@ -116,14 +115,12 @@ public final class LeaderRules extends Rules<Leader> {
     }
 
     private Heartbeat heartbeat(Leader leader, long matchIndex, boolean awaited) {
-        // A read on a follower must not wait for its acknowledgement and the next heartbeat. From protocol version 2
-        // on,
-        // a follower limits the commit index itself, to the entries that it has from this leader.
-        boolean isUncapped = awaited && node.configuration().version() >= ProtocolVersion.SECOND;
+        // A read on a follower must not wait for its acknowledgement and the next heartbeat. A follower limits
+        // the commit index itself, to the entries that it has from this leader.
         return new Heartbeat(
                 leader.term(),
                 node.self(),
-                isUncapped ? leader.commitIndex() : Math.min(leader.commitIndex(), matchIndex),
+                awaited ? leader.commitIndex() : Math.min(leader.commitIndex(), matchIndex),
                 leader.reads().started(),
                 awaited);
     }

@@ -26,7 +26,6 @@ import org.uitto.core.RoleState.Follower;
 import org.uitto.log.Configuration;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.log.StorageId;
 
 /** A read index that a follower and the leader confirm without a round of heartbeats. */
@@ -143,15 +142,12 @@ class FollowerReadIndexTest {
     }
 
     @Test
-    void aFollowerAsksOnlyAfterTheUpgradeAndIfTheTwoAreAQuorum() {
-        FollowerRules rules = following(Configuration.of(THREE).speaking(ProtocolVersion.EIGHTH));
+    void aFollowerAsksOnlyIfTheTwoAreAQuorum() {
+        FollowerRules rules = following(Configuration.of(THREE));
 
         assertTrue(rules.mayRequestReadIndex());
         assertEquals(List.of(new HeartbeatReply(4, A, ROUND, true)), messagesTo(B, rules.requestReadIndex(ROUND)));
-        assertFalse(following(Configuration.of(THREE).speaking(ProtocolVersion.SEVENTH))
-                .mayRequestReadIndex());
-        assertFalse(following(Configuration.of(FIVE).speaking(ProtocolVersion.EIGHTH))
-                .mayRequestReadIndex());
+        assertFalse(following(Configuration.of(FIVE)).mayRequestReadIndex());
     }
 
     @Test
@@ -168,14 +164,8 @@ class FollowerReadIndexTest {
 
     @Test
     void aRoundGivesTheCommitIndexToAFollowerThatHasNotAcknowledgedIt() {
-        SoloNode first = serving(THREE);
-        SoloNode later = serving(THREE);
-        later.assumeConfiguration(Configuration.of(THREE).speaking(ProtocolVersion.SECOND));
-
-        assertEquals(List.of(new Heartbeat(4, A, 2, 1, true)), messagesTo(C, later.readRequest(1)));
         assertEquals(
-                List.of(new Heartbeat(4, A, 0, 1, true)),
-                messagesTo(C, first.readRequest(1)),
-                "Uitto 0.1 needs the cap");
+                List.of(new Heartbeat(4, A, 2, 1, true)),
+                messagesTo(C, serving(THREE).readRequest(1)));
     }
 }

@@ -64,8 +64,7 @@ public final class EntityErasure {
      * {@link EntityEvent.Deleted} for it. The members remove the bytes from their disks afterwards; see {@link #status}. A later
      * command finds a new entity with the empty state.
      *
-     * @return completes when the erasure is committed; fails with an {@link IllegalStateException} if the group is not upgraded
-     *     to protocol version 3, and otherwise like {@link EntityRef#ask}
+     * @return completes when the erasure is committed; fails like {@link EntityRef#ask}
      * @throws IllegalArgumentException if the id is empty or too long
      */
     public CompletionStage<Done> erase(EntityTypeKey<?> typeKey, String entityId, Duration timeout) {
@@ -97,17 +96,11 @@ public final class EntityErasure {
     private CompletionStage<Done> eraseInAll(List<String> groups, String entityId, Deadline deadline) {
         int owner = groups.size() - 1;
         CompletionStage<Done> erased = eraseIn(
-                groups.get(owner),
-                entityId,
-                replyTo -> new EntityCommand.Erase<>(entityId, replyTo),
-                deadline.remaining());
+                groups.get(owner), replyTo -> new EntityCommand.Erase<>(entityId, replyTo), deadline.remaining());
         for (int i = owner - 1; i >= 0; i--) {
             String former = groups.get(i);
-            erased = erased.thenCompose(_ -> eraseIn(
-                    former,
-                    entityId,
-                    replyTo -> new SplitCommand.EraseMoved<>(entityId, replyTo),
-                    deadline.remaining()));
+            erased = erased.thenCompose(_ ->
+                    eraseIn(former, replyTo -> new SplitCommand.EraseMoved<>(entityId, replyTo), deadline.remaining()));
         }
         return erased;
     }
@@ -164,13 +157,8 @@ public final class EntityErasure {
     }
 
     private CompletionStage<Done> eraseIn(
-            String group, String entityId, Function<ActorRef<Boolean>, EntityCommand<?>> command, Duration timeout) {
-        return node.ask(group, command, timeout).thenCompose(isAccepted -> {
-            if (!isAccepted) {
-                throw new IllegalStateException("Entity \"" + entityId + "\" was not erased, because group " + group
-                        + " does not use protocol version 3 yet. Update all its nodes and run upgrade; see"
-                        + " docs/operate/upgrade.md.");
-            }
+            String group, Function<ActorRef<Boolean>, EntityCommand<?>> command, Duration timeout) {
+        return node.ask(group, command, timeout).thenCompose(_ -> {
             // Waits until the local replica, from which this system's streams read, has applied the erasure.
             return node.<GroupLayout>query(
                             group, Consistency.linearizable(), SplitCommand.GetLayout::new, MEMBER_TIMEOUT)

@@ -3,7 +3,6 @@ package org.uitto.entity;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.function.UnaryOperator.identity;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -38,7 +37,6 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.LargeObjects;
 import org.uitto.replicated.Rehearsal;
-import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
 import org.uitto.replicated.internal.codec.ChecksumOutput;
 import org.uitto.replicated.internal.codec.RoundTripCheck;
 import org.uitto.replicated.internal.machine.EntityAddressing;
@@ -347,15 +345,6 @@ class EntitySerializersTest {
         assertEquals(
                 List.of("Kryo", "Jackson", "later"),
                 unable.restartedIn(withBoth).history("list"));
-
-        assertFalse(needsThirdVersion(withBoth));
-        assertTrue(needsThirdVersion(moving));
-        assertTrue(needsThirdVersion(JSON));
-    }
-
-    private static boolean needsThirdVersion(ActorSystem<?> system) {
-        return BehaviorSerializabilityCheck.needsThirdVersion(system, new Playlist(identity()))
-                .isPresent();
     }
 
     private static String idsThatAFailedStartProposes() {

@@ -135,7 +135,7 @@ class EntityFailuresTest {
                                 "Notebook entity \"victim\" cannot apply event org.uitto.entity.Notebook$Written: "),
                 error);
         assertThrows(IllegalStateException.class, () -> host.write(VICTIM, "refused"));
-        assertEquals(1, host.machine.failures(host.state).entities().count());
+        assertEquals(1, host.machine.failures(host.state).count());
         assertEquals(
                 "poison later",
                 host.restartedWith(fault).restartedWith(Fault.NONE).show(VICTIM));
@@ -180,7 +180,7 @@ class EntityFailuresTest {
         assertEquals("one", host.show(VICTIM));
         host.write(VICTIM, "two");
         assertEquals("one two", host.show(VICTIM));
-        assertEquals(FailedEntities.NONE, host.machine.failures(host.state).entities());
+        assertEquals(FailedEntities.NONE, host.machine.failures(host.state));
     }
 
     @Test
@@ -193,7 +193,7 @@ class EntityFailuresTest {
 
         assertEquals(
                 List.of(new FailedEntities.Failure(VICTIM, "", "java.lang.AssertionError")),
-                host.machine.failures(host.state).entities().named());
+                host.machine.failures(host.state).named());
         assertTrue(host.machine.checksum(host.state).isPresent());
     }
 
@@ -206,7 +206,7 @@ class EntityFailuresTest {
         assertThrows(Throwable.class, () -> host.write(VICTIM, POISON));
 
         assertEquals("one", host.show(VICTIM));
-        assertEquals(FailedEntities.NONE, host.machine.failures(host.state).entities());
+        assertEquals(FailedEntities.NONE, host.machine.failures(host.state));
     }
 
     @Test
@@ -218,10 +218,10 @@ class EntityFailuresTest {
 
         host.apply(List.of(new Deleted("id-0")));
 
-        assertEquals(29, host.machine.failures(host.state).entities().count());
+        assertEquals(29, host.machine.failures(host.state).count());
         assertEquals(
                 FailedEntities.MAX_NAMED,
-                host.machine.failures(host.state).entities().named().size());
+                host.machine.failures(host.state).named().size());
         assertEquals("", host.show("id-0"));
     }
 

@@ -138,7 +138,7 @@ class ProtocolUpgradeTest extends ScriptedGroup {
                     && refused.reason().startsWith("[" + last + "] do not support protocol version 9 yet.");
         });
 
-        assertEquals(1, agreed());
+        assertEquals(EARLIER, agreed());
         for (NodeId node : ALL) {
             restart(node, EARLIER);
         }

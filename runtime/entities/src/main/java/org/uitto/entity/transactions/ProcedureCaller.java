@@ -278,11 +278,6 @@ final class ProcedureCaller<R> implements TransactionSender.RequestFactory {
                 && view.isBuilding()
                 && hasTimeToRetry()) {
             client.node.schedule(RETRY_DELAY, this::send);
-        } else if (ErrorCode.of(cause) == ErrorCode.OTHER
-                && cause instanceof ReplicationException.Rejected
-                && !client.typesOfCalls.containsKey(kind())) {
-            // Uitto 0.7 has no code for a request that it cannot read. Any other rejection recurs.
-            runHere(String.valueOf(cause.getMessage()));
         } else {
             result.completeExceptionally(level == null ? cause : TransactionClient.ofRead(cause));
         }

@@ -41,8 +41,8 @@ interface Reads {
         throw writes.abort(new IllegalStateException(
                 writes.purpose == WriteSteps.Purpose.READ
                         ? "The procedure streams " + type.name()
-                                + ", which needs protocol version 8, and a replica whose release has the"
-                                + " procedure's class. Finish the rolling update, run \"uitto upgrade\" if that is due, and repeat it."
+                                + ", which needs a replica whose release has the"
+                                + " procedure's class. Finish the rolling update, and repeat it."
                         : "Only a procedure that is passed to Transactions.read can stream " + type.name()
                                 + ". To change many records, see \"Large cascades\" in docs/guide/transactions.md."));
     }

@@ -29,8 +29,11 @@ class UniqueDeclarationTest {
                 ConfigFactory.parseString("uitto.log.journal = pekko.persistence.journal.inmem")
                         .withFallback(Wallet.REGISTRATIONS),
                 "a")) {
-            ClusterSharding.get(cluster.startNode("a")).init(Wallet.entity());
-            ClusterSharding client = ClusterSharding.get(cluster.startClient("client"));
+            ClusterSharding node = ClusterSharding.get(cluster.startNode("a"));
+            node.init(Wallet.entity());
+            node.count(Wallet.KEY, Duration.ofMinutes(1)).toCompletableFuture().join();
+            ClusterSharding client =
+                    ClusterSharding.get(cluster.startClient("client", "uitto.proxy.give-up-after = 10 s"));
             var wallet = client.entityRefFor(Wallet.KEY, "early");
             Supplier<Content> pay =
                     () -> wallet.<Content>ask(replyTo -> new Wallet.Pay(1, replyTo), Duration.ofMinutes(1))

@@ -12,7 +12,7 @@ class ProceduresFallbackTest extends ProceduresTest {
     @Override
     String clientSettings() {
         AtomicInteger id = new AtomicInteger(3000);
-        return Stream.of(Clinic.class, ProceduresTest.class)
+        return Stream.of(ClinicProcedures.class, ProceduresTest.class)
                 .flatMap(outer -> Stream.of(outer.getDeclaredClasses()))
                 .filter(type -> type.isRecord() && Procedure.class.isAssignableFrom(type))
                 .map(type -> "uitto.kryo.registrations.\"" + type.getName() + "\" = " + id.getAndIncrement())

@@ -501,7 +501,7 @@ public class ProceduresTest {
                     }
                 }));
         if (fallsBack()) {
-            assertRefused("cannot run it", failureOf(result));
+            assertRefused("a replica whose release has the procedure's class", failureOf(result));
             return;
         }
         joined(started);

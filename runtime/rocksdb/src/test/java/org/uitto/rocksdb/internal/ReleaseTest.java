@@ -107,8 +107,6 @@ class ReleaseTest {
         static final Release REPLACED = new Release(_ -> new Replaced(1, ""), event -> event);
         static final Release UNFILLED = new Release(CREDIT.events, _ -> new Credit(2, 0));
         static final Release FILLED = new Release(credit -> new Filled(1, credit), _ -> new Filled(2, 0));
-        static final Release MIGRATING = new Release(FILLED.events, event -> event);
-        static final Release MIGRATED = new Release(Migrated::new, event -> event);
         static final Release RETYPED = new Release(_ -> new Retyped("", ""), event -> event);
         static final Release FAULTY = new Release(CREDIT.events, _ -> {
             throw new IllegalStateException("faulty handler");

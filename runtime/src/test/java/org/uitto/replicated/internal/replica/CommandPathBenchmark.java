@@ -181,7 +181,6 @@ public class CommandPathBenchmark {
                 machine,
                 new LeadershipSetup(
                         EntityAddressing.NONE,
-                        false,
                         codec,
                         settings,
                         sessions,
@@ -197,8 +196,7 @@ public class CommandPathBenchmark {
                         context,
                         new EventAndReplySizeLimits(settings, LargeMessages.get(kit.system())),
                         null,
-                        Optional::empty,
-                        () -> true));
+                        Optional::empty));
         BatchHeader header = new BatchHeader(SESSION, 1, 1, 1, 1, false);
         LeaderSession session = Objects.requireNonNull(leadership.admit(
                 new ReplicaInput.CommandBatch(proxy, header, new ReplicaInput.LocalCommands(List.of(command)))));

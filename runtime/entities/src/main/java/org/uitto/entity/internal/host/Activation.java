@@ -46,9 +46,6 @@ final class Activation<Command> {
     /** Whether an earlier activation may have stashed one-time timers that the stash has not offered yet. */
     boolean mayHaveEarlierTimers;
 
-    /** Whether it has stashed a one-time timer before protocol version 5, and so without a mark in its deadline. */
-    boolean hasUnmarkedTimers;
-
     /** The messages of its actor that wait at the limit of the memory or the outbox, the oldest first. Only a rejected one is resolved. */
     final Deque<Object> delayed = new ArrayDeque<>(0);
 

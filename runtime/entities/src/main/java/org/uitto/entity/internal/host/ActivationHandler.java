@@ -84,11 +84,6 @@ final class ActivationHandler<Command> {
         this.stashedKeys = new StashedKeys(codec);
         this.eventHandler = eventHandler;
         this.timers = timers;
-        if (definition.activation.remembers() && !context.hasFourthVersion()) {
-            LOG.warn(
-                    "The entities of {} are not remembered until their group is upgraded; see docs/operate/upgrade.md.",
-                    definition.key.name());
-        }
     }
 
     /** Returns the activation that has to {@linkplain #complete complete} the decision of {@code instance}; null if it needs none. */
@@ -114,7 +109,6 @@ final class ActivationHandler<Command> {
     /** A decision with events cannot leave its command unhandled. */
     private boolean remembers(EntityTable entities, String id, Decision<?, ?> decision) {
         return definition.activation.remembers()
-                && context.hasFourthVersion()
                 && !entities.mailboxOf(id).isRemembered()
                 && decision.unhandledReason() == null;
     }
@@ -214,16 +208,9 @@ final class ActivationHandler<Command> {
             Source source,
             List<EntityEvent> events) {
         if (command instanceof FiredTimer timer) {
-            activation.hasUnmarkedTimers |= !context.hasFifthVersion();
             return activation.stashedTimers.contains(timer) ? null : new StashedCommand(0, timer);
         } else if (source == Source.SELF) {
             return stashLocally(activation, command);
-        } else if (source == Source.TIMER && !context.hasFifthVersion()) {
-            return stashLocally(activation, command);
-        } else if (!context.hasFourthVersion()) {
-            throw new IllegalStateException(
-                    "An entity of " + definition.key.name()
-                            + " cannot stash a command before its group is upgraded. Update all nodes, then run \"uitto upgrade\".");
         } else if (!Decisions.acceptsLateReply(command)) {
             throw new IllegalStateException(
                     "An entity cannot stash a command of a ReplicatedFlow. Send it with ask, for example in mapAsync.");
@@ -362,9 +349,7 @@ final class ActivationHandler<Command> {
         } else if (hasLeft(entities, activation, next)) {
             return skip(entities, activation);
         } else if (next.command() instanceof FiredTimer timer) {
-            return timers.onUnstashed(
-                            entities, activation.id, timer, context.hasFifthVersion() && !activation.hasUnmarkedTimers)
-                    .orElseGet(() -> skip(entities, activation));
+            return timers.onUnstashed(entities, activation.id, timer).orElseGet(() -> skip(entities, activation));
         }
         Object command;
         try {

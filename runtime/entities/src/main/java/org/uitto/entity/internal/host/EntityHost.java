@@ -1,7 +1,6 @@
 package org.uitto.entity.internal.host;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -38,7 +37,6 @@ public final class EntityHost<Command> extends DecidingBehavior<EntityCommand<Co
     final ActivationSettings<Command> activation;
     final EntityInspector<Command> inspector;
     final List<Class<?>> hostedClasses;
-    final Optional<String> thirdVersionReason;
     final List<View<?, ?>> views;
     final List<Unique<?>> constraints;
     final int maxActiveCount;
@@ -62,7 +60,6 @@ public final class EntityHost<Command> extends DecidingBehavior<EntityCommand<Co
         this.activation = activation;
         this.inspector = inspector;
         this.hostedClasses = inspector.hostedClasses();
-        this.thirdVersionReason = inspector.thirdVersionReason();
         this.views = views;
         this.constraints = constraints;
         this.maxActiveCount = CacheBudget.get(system).maxCount;

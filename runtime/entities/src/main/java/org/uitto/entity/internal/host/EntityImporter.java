@@ -38,7 +38,7 @@ final class EntityImporter<Command> {
     }
 
     /** Persists the events of {@code batch} if it is the next one; otherwise replies with the progress so far. */
-    Decision<EntityEvent, EntityTable> onImport(EntityTable entities, Import<Command> batch, boolean hasThirdVersion) {
+    Decision<EntityEvent, EntityTable> onImport(EntityTable entities, Import<Command> batch) {
         String id = batch.entityId();
         EntityRecord record = entities.findOwned(key, id);
         ImportAnswer progress = ImportHandler.status(record, entities.importOf(key.sliceOf(id), id), batch);
@@ -48,7 +48,7 @@ final class EntityImporter<Command> {
         EntityInvoker<Command>.Invocation invocation = invoker.startPassive(entities, id);
         List<AppliedEvent<Object>> applied;
         try {
-            applied = ImportHandler.apply(batch, invocation, hasThirdVersion);
+            applied = ImportHandler.apply(batch, invocation);
         } catch (ImportHandler.RefusedException e) {
             return events.decide(
                     entities,
@@ -71,7 +71,7 @@ final class EntityImporter<Command> {
 
     /**
      * Returns the events that store the progress of an import. Its last batch sets the timers even if there are none. That records that
-     * the import has finished, in a form that every protocol version has, so that a rebuild may start timers.
+     * the import has finished,  so that a rebuild may start timers.
      */
     private List<EntityEvent> progressEvents(
             Import<Command> batch, long upTo, Decision<EntityEvent, EntityTable> decision) {

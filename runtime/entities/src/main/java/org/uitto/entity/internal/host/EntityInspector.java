@@ -22,7 +22,6 @@ import org.uitto.replicated.EventSourcedBehavior;
 import org.uitto.replicated.PersistentBehavior;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.RestoreAware;
-import org.uitto.replicated.internal.behavior.BehaviorSerializabilityCheck;
 import org.uitto.replicated.internal.behavior.HandlerRunner;
 import org.uitto.replicated.internal.behavior.StoredFormAdapter;
 import org.uitto.replicated.internal.machine.CodeChecksum;
@@ -185,13 +184,6 @@ public final class EntityInspector<Command> {
             }
         }
         return new CodeChecksum(classes);
-    }
-
-    /** Returns why the entities need protocol version 3; empty if they do not. */
-    Optional<String> thirdVersionReason() {
-        return example == null || example instanceof PersistentBehavior
-                ? Optional.of("it stores sequence numbers and tags with its events")
-                : BehaviorSerializabilityCheck.needsThirdVersion(system, example);
     }
 
     /**

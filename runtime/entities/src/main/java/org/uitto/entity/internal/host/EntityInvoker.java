@@ -292,7 +292,7 @@ final class EntityInvoker<Command> {
                         own.events().stream().map(applied -> applied.event().event()));
             }
             if (stashable instanceof FiredTimer timer) {
-                times = timer.recordIn(times, own.has(Step.Control.STASH) && context.hasFifthVersion());
+                times = timer.recordIn(times, own.has(Step.Control.STASH));
             }
             // Before the events are recorded, because a deletion removes an entity without an activation from the
             // cache.
@@ -345,23 +345,18 @@ final class EntityInvoker<Command> {
          */
         Decision<EntityEvent, EntityTable> record(Decision<AppliedEvent<Object>, Object> own, boolean updatesTimers) {
             List<EntityEvent> logged = new ArrayList<>(own.events().size());
-            // A PersistentBehavior gets commands only in a group that has agreed on version 3.
-            boolean isNumbered = instance.runner().isPersistentBehavior() || context.hasThirdVersion();
-            List<AppliedEvent<Object>> stored = isNumbered
-                    ? own.events()
-                    : own.events().stream().map(AppliedEvent::withoutNumber).toList();
             boolean endsLife = false;
-            for (AppliedEvent<Object> applied : stored) {
+            for (AppliedEvent<Object> applied : own.events()) {
                 endsLife |= applied.endsLife();
-                logged.add(toLogged(applied, isNumbered));
+                logged.add(toLogged(applied));
             }
-            EntityTable after = logged.isEmpty() ? entities : events.record(entities, id, found, entity, stored);
+            EntityTable after = logged.isEmpty() ? entities : events.record(entities, id, found, entity, own.events());
             return (endsLife ? own.withEndOfLife() : own)
                     .withEvents(logged, after)
                     .andEvents(updatesTimers ? timerEvents(own.state(), endsLife) : List.of(), events::speculate);
         }
 
-        private EntityEvent toLogged(AppliedEvent<Object> applied, boolean isNumbered) {
+        private EntityEvent toLogged(AppliedEvent<Object> applied) {
             if (awaitsGroupCount) {
                 throw new IllegalStateException("The entities of " + key.name() + " are about to be spread over "
                         + groupCount.configured() + " groups. Retry the command through ClusterSharding.entityRefFor.");
@@ -371,7 +366,7 @@ final class EntityInvoker<Command> {
             roundTrips.require(
                     List.of(event.event()),
                     applied.state() == null ? null : instance.runner().toSnapshot(applied.state()));
-            return new Happened(id, isNumbered ? event : event.event());
+            return new Happened(id, event);
         }
 
         /** Returns the event that sets the timers of {@code state}, if they change. A new life starts without timers. */

@@ -52,6 +52,7 @@ import org.uitto.entity.internal.view.index.ViewRowCheck;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactory;
+import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.Timers;
@@ -153,7 +154,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
                 context, key, events, groupCount, guard, store.versions().differences());
         this.timers = new EntityTimers<>(key, invoker::startForTimer, events::speculate, context.clock());
         this.importer = new EntityImporter<>(key, invoker, effects, events);
-        this.splits = new SplitHandler(key, effects, setup.splits(), context.protocolVersion());
+        this.splits = new SplitHandler(key, effects, setup.splits());
         this.moves = new MoveHandler(
                 key, context, setup.history() == null ? null : setup.history().node(), events::speculate);
         events.observeCopiedPages(moves::onCopied);
@@ -188,11 +189,6 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         Decision<EntityEvent, EntityTable> own = releasingHolds(EntityCommands.handle(this, entities, command));
         if (own.events().isEmpty() || command instanceof UniqueCommand || command instanceof MoveCommand) {
             return own;
-        } else if (!context.hasThirdVersion() && definition.thirdVersionReason.isPresent()) {
-            throw new IllegalStateException("Entity type " + key.name() + " needs protocol version 3, because "
-                    + definition.thirdVersionReason.get()
-                    + ". Its group has an earlier version, so nothing was persisted."
-                    + " Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md.");
         } else if (command instanceof Import
                 || command instanceof Repair
                 || (activatedBy(command) != null && !(command instanceof Ring))) {
@@ -388,7 +384,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     }
 
     Decision<EntityEvent, EntityTable> onImport(EntityTable entities, Import<Command> batch) {
-        return importer.onImport(entities, batch, context.hasThirdVersion());
+        return importer.onImport(entities, batch);
     }
 
     Effect<EntityEvent, EntityTable> onForgetImport(EntityTable entities, ForgetImport<Command> forget) {
@@ -428,10 +424,8 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     Effect<EntityEvent, EntityTable> onErase(EntityTable entities, EntityCommand.Erase<Command> erase) {
         String id = erase.entityId();
         entities.findOwned(key, id); // Rejects an entity of another group.
-        return context.hasThirdVersion()
-                ? effects.persist(List.of(new Deleted(id), new EntityEvent.Erased(id)))
-                        .thenReply(erase.replyTo(), _ -> true)
-                : effects.reply(erase.replyTo(), false);
+        return effects.persist(List.of(new Deleted(id), new EntityEvent.Erased(id)))
+                .thenReply(erase.replyTo(), _ -> true);
     }
 
     /** Applies an event for a test kit, and throws if its entity cannot. */
@@ -673,10 +667,9 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
                 timers.addNext(groupCount.timers(entities), entities), () -> timers.corrections(entities));
     }
 
-    /** Only protocol version 3 has a format for the events that failed entities retain. */
     @Override
-    public Failures failures(EntityTable entities) {
-        return new Failures(events.failures().in(entities), entities.failedCount() > 0 && !context.hasThirdVersion());
+    public FailedEntities failures(EntityTable entities) {
+        return events.failures().in(entities);
     }
 
     @Override

@@ -73,14 +73,9 @@ final class ImportHandler {
                 && (command.isLast() || !command.events().isEmpty());
     }
 
-    /**
-     * Applies the next imported events to an entity, and returns them.
-     *
-     * @param allowsSnapshots whether the group has agreed on the protocol version that {@link ImportedState} needs
-     */
+    /** Applies the next imported events to an entity, and returns them. */
     static <Command> List<AppliedEvent<Object>> apply(
-            Import<Command> command, EntityInvoker<Command>.Invocation invocation, boolean allowsSnapshots)
-            throws RefusedException {
+            Import<Command> command, EntityInvoker<Command>.Invocation invocation) throws RefusedException {
         List<AppliedEvent<Object>> all = new ArrayList<>();
         HandlerRunner<Command, Object, Object> runner =
                 invocation.entity().instance().runner();
@@ -90,7 +85,7 @@ final class ImportHandler {
                 // An event of another serializer is sent in a wrapper, because Kryo writes the list.
                 Object event = sent instanceof NumberedEvent wrapper ? wrapper.event() : sent;
                 if (event instanceof ImportedState snapshot) {
-                    check(runner, snapshot.state(), allowsSnapshots);
+                    check(runner, snapshot.state());
                 }
                 NumberedEvent stored = toStored(runner, event, old.number(), invocation.defaultPersistenceId());
                 AppliedEvent<Object> applied = applyEvent(runner, life, stored, invocation.readBack(stored.event()));
@@ -112,14 +107,9 @@ final class ImportHandler {
         return runner.toStored(event, number, defaultId);
     }
 
-    private static void check(HandlerRunner<?, Object, Object> runner, Object state, boolean allowsSnapshots)
-            throws RefusedException {
+    private static void check(HandlerRunner<?, Object, Object> runner, Object state) throws RefusedException {
         Class<?> expected = runner.stateClass();
-        if (!allowsSnapshots) {
-            throw new RefusedException(
-                    "This entity can only be imported with its snapshot, and importing one needs protocol version 3. Run `uitto upgrade --yes`, then import again.",
-                    null);
-        } else if (!expected.isInstance(state)) {
+        if (!expected.isInstance(state)) {
             throw new RefusedException(
                     "Its snapshot is a " + state.getClass().getName() + ", but its state is a " + expected.getName()
                             + ". Convert it with withSnapshotAdapter or translatingSnapshots.",

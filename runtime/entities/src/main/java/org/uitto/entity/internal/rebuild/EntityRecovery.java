@@ -74,7 +74,7 @@ public final class EntityRecovery<Command> {
             policy = RecoveryPolicy.of(behavior, context.system().settings().config());
             if (policy != RecoveryPolicy.NEVER) {
                 LOG.info(
-                        "Entities of {} are recovered from their events {}, once their group uses protocol version 4",
+                        "Entities of {} are recovered from their events {}",
                         key.name(),
                         policy == RecoveryPolicy.ALWAYS ? "on each new leader" : "if their states cannot be read");
             }
@@ -118,9 +118,7 @@ public final class EntityRecovery<Command> {
                 ApplicationExceptionPolicy.contain(e); // The command fails for the same reason, and reports it.
             }
         }
-        return policy == null || policy == RecoveryPolicy.NEVER || !context.hasFourthVersion()
-                ? RecoveryPolicy.NEVER
-                : policy;
+        return policy == null ? RecoveryPolicy.NEVER : policy;
     }
 
     private boolean isReadable(String id, EntityRecord record) {
@@ -152,7 +150,6 @@ public final class EntityRecovery<Command> {
             groupRebuild = null;
         } else if (policy == RecoveryPolicy.ALWAYS
                 && mailboxes != null
-                && context.hasFourthVersion()
                 && context.isDisputed().getAsBoolean()
                 && (groupRebuild == null || groupRebuild.isCompletedExceptionally())) {
             SliceRange range = entities.rangeOrAll();

@@ -76,9 +76,6 @@ final class ExportHandler {
         if (!OperatorAccess.get(context.system()).accepts(request.token())) {
             return Chunk.of(
                     Reply.of(Status.LOGIN_REQUIRED, context.system().address().toString()));
-        } else if (!context.hasFifthVersion()) {
-            throw new IllegalStateException("An export needs protocol version 5 in group "
-                    + entities.rangeOrAll().groupOf(key) + ". Update all nodes, then run \"uitto upgrade\".");
         }
         Page page = pagesByReader.get(request.readerId());
         if (page == null) {

@@ -162,15 +162,7 @@ public final class RebuildHandler<Command> {
         return effects.reply(export.replyTo(), exports.handle(export, entities));
     }
 
-    private void requireFourthVersion(EntityTable entities) {
-        if (!context.hasFourthVersion()) {
-            throw new IllegalStateException("A rebuild needs protocol version 4 in group "
-                    + entities.rangeOrAll().groupOf(key) + ". Update all nodes, then run \"uitto upgrade\".");
-        }
-    }
-
     public Effect<EntityEvent, EntityTable> onListEntities(EntityTable entities, ListEntities<Command> list) {
-        requireFourthVersion(entities);
         SliceRange range = entities.rangeOrAll();
         if (!range.contains(list.slice())) {
             throw range.moved(key);
@@ -179,7 +171,6 @@ public final class RebuildHandler<Command> {
     }
 
     public Effect<EntityEvent, EntityTable> onRebuild(EntityTable entities, Rebuild<Command> request) {
-        requireFourthVersion(entities);
         Outcome outcome = advance(entities, request.entityId());
         // An unchanged state is written too, because other replicas may have another one.
         Effect<EntityEvent, EntityTable> effect = outcome.reply().status() == Status.PENDING

@@ -32,7 +32,6 @@ import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.StoredValue;
 import org.uitto.kryo.internal.ClassModel;
 import org.uitto.kryo.internal.DeclaredType;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.HandlerRunner;
@@ -59,11 +58,6 @@ public final class RepairHandler<Command> {
         if (!OperatorAccess.get(context.system()).accepts(repair.token())) {
             return reply(
                     repair, Status.LOGIN_REQUIRED, context.system().address().toString());
-        } else if (context.protocolVersion().getAsInt() < ProtocolVersion.SIXTH) {
-            return reply(
-                    repair,
-                    Status.REFUSED,
-                    "it needs protocol version 6. Update all nodes, then run \"uitto upgrade\"");
         }
         EntityRecord record = rebuilds.recordOf(entities, repair.entityId());
         if (record == null) {

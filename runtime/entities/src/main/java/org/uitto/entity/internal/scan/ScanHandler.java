@@ -35,9 +35,6 @@ public record ScanHandler(StateMachineContext context, EntityNode node) {
                 && !Objects.requireNonNull(context.storage()).isVersionKnown().getAsBoolean()) {
             throw new RejectionException(
                     new Rejection(ErrorCode.READ_DELAYED, "The replica has not joined its group yet."));
-        } else if (version < ProtocolVersion.EIGHTH) {
-            throw new RejectionException(Rejection.of(
-                    "A read of one moment needs protocol version 8. Update all nodes, then run \"uitto upgrade\"."));
         } else if (request.needsFollower()
                 && (isLeader || !context.isStateTrusted().getAsBoolean())) {
             // With this code, the proxy tries the other replicas.

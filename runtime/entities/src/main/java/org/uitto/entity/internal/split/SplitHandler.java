@@ -1,7 +1,6 @@
 package org.uitto.entity.internal.split;
 
 import java.util.BitSet;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityEvent;
@@ -15,7 +14,6 @@ import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.PageQuery;
 import org.uitto.entity.internal.storage.SplitState;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactory;
 import org.uitto.replicated.internal.behavior.SlicesMovedException;
@@ -36,17 +34,11 @@ public final class SplitHandler {
     private final NodeState node;
     private final EntityTypeKey<?> key;
     private final EffectFactory<EntityEvent, EntityTable> effects;
-    private final IntSupplier protocolVersion;
 
-    public SplitHandler(
-            EntityTypeKey<?> key,
-            EffectFactory<EntityEvent, EntityTable> effects,
-            NodeState node,
-            IntSupplier protocolVersion) {
+    public SplitHandler(EntityTypeKey<?> key, EffectFactory<EntityEvent, EntityTable> effects, NodeState node) {
         this.node = node;
         this.key = key;
         this.effects = effects;
-        this.protocolVersion = protocolVersion;
     }
 
     /** Refuses a command for an entity that this group has only because a recovery has lost the cut. */
@@ -128,14 +120,12 @@ public final class SplitHandler {
     }
 
     public Effect<EntityEvent, EntityTable> onUpdate(EntityTable entities, SplitCommand.UpdateSplit<?> update) {
-        requireVersionFor(update.split(), entities);
         return entities.rangeOrAll().number() == 0 && entities.layout().accepts(update.split())
                 ? effects.persist(new SplitUpdated(update.split())).thenReply(update.replyTo(), EntityTable::layout)
                 : effects.reply(update.replyTo(), entities.layout());
     }
 
     public Effect<EntityEvent, EntityTable> onMove(EntityTable entities, SplitCommand.MoveSlices<?> move) {
-        requireVersionFor(move.split(), entities);
         Split split = move.split();
         SliceRange range = entities.rangeOrAll();
         boolean isParent =
@@ -170,15 +160,6 @@ public final class SplitHandler {
                         || MessageTable.hasMessages(handover.rows()));
         return effects.persist(isHeld ? new EntityEvent.HandoverErased(id) : new EntityEvent.Erased(id))
                 .thenReply(erase.replyTo(), _ -> true);
-    }
-
-    private void requireVersionFor(Split split, EntityTable entities) {
-        int version = split.isMove() ? ProtocolVersion.SEVENTH : ProtocolVersion.THIRD;
-        if (protocolVersion.getAsInt() < version) {
-            throw new IllegalStateException(
-                    (split.isMove() ? "A move" : "A split") + " needs protocol version " + version + " in group "
-                            + entities.rangeOrAll().groupOf(key) + ". Update all nodes, then run \"uitto upgrade\".");
-        }
     }
 
     /** Applies a {@link SplitUpdated}, {@link SlicesMoved} or {@link SlicesReleased}. */

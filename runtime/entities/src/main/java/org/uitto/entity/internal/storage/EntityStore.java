@@ -45,7 +45,6 @@ public final class EntityStore implements StateStore<EntityTable> {
     /** That of the committed state. */
     private @Nullable DiskStore current;
 
-    private boolean hasOpenedCheckpoint;
     private boolean isRolledOut;
     private int failedCount;
 
@@ -133,7 +132,6 @@ public final class EntityStore implements StateStore<EntityTable> {
                     ? table.disk().store().copy.submit(() -> opener.fromHandover(table, snapshot.folder()))
                     : store.copy.submit(() -> opener.fromHeap(table));
         } else {
-            hasOpenedCheckpoint = true;
             filled = store.copy.submit(() -> opener.fromCheckpoint(snapshot));
         }
         return filled.thenCompose(table -> store.copy.submit(() -> usesDisk
@@ -236,17 +234,6 @@ public final class EntityStore implements StateStore<EntityTable> {
     @Override
     public CompletionStage<Saved> save(EntityTable table, String folder) {
         DiskStore store = table.disk().store();
-        if (!context.hasFourthVersion() && !hasOpenedCheckpoint) {
-            context.system()
-                    .log()
-                    .warn(
-                            "The snapshots of {} copy all its entities from the disk store to the heap, because the group is not upgraded. Update all nodes, then run \"uitto upgrade\".",
-                            setup().group());
-            return store.write(table, _ -> {
-                store.copy.purge();
-                return Saved.of(HeapCopier.copyOf(table, setup().roomCheck()));
-            });
-        }
 
         boolean mustPurge = purge == null;
         return store.write(table, written -> {

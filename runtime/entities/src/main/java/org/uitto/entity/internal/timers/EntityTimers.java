@@ -132,17 +132,15 @@ public final class EntityTimers<Command> {
     /**
      * Handles the command of a timer that leaves a stash. Returns empty if the state has removed or replaced the timer meanwhile, or if a later
      * firing was handled.
-     *
-     * @param isMarked whether the stored deadlines tell which timers are stashed
      */
     public Optional<Decision<EntityEvent, EntityTable>> onUnstashed(
-            EntityTable entities, String id, FiredTimer stashed, boolean isMarked) {
+            EntityTable entities, String id, FiredTimer stashed) {
         EntityRecord record = entities.find(key.sliceOf(id), id);
         long[] times = EntityRecord.timesOf(record).clone();
         TimerOwner<Command> entity = activate.apply(entities, id);
         NestedBehaviorTimers<Command, Object> timers = entity.timers();
         for (int index = 0; timers != null && index < times.length; index += 2) {
-            Due<Command> due = !stashed.isStoredAs(times[index]) || (isMarked && times[index] == stashed.keyHash())
+            Due<Command> due = times[index] != FiredTimer.marked(stashed.keyHash())
                     ? null
                     : timers.due(entity.state(), times, index, clock.getAsLong(), leaderSinceMillis)
                             .orElse(null);

@@ -104,8 +104,8 @@ public final class ConstraintGate implements EntityTypeRouter.Gate {
     }
 
     private void onFailure(Unique<?> constraint, Throwable cause) {
-        String text = "The command was not sent, because no leader has confirmed " + constraint
-                + ", which needs protocol version 6: " + cause.getMessage();
+        String text =
+                "The command was not sent, because no leader has confirmed " + constraint + ": " + cause.getMessage();
         if (cause instanceof ReplicationException.Rejected) {
             isChecking.set(false);
             buffer.failAll(

@@ -8,7 +8,6 @@ import org.uitto.entity.Unique;
 import org.uitto.entity.internal.layout.Split;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.UniqueRows;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
@@ -144,9 +143,7 @@ final class Declarations {
         } else if (table.isOutOfService()) {
             return "is in another group, because its type has moved";
         }
-        return context.protocolVersion().getAsInt() < ProtocolVersion.SIXTH
-                ? "needs protocol version 6. Update all nodes, then run \"uitto upgrade\""
-                : null;
+        return null;
     }
 
     /** Returns why an entity may have a key that the index lacks; null if none can. */

@@ -11,10 +11,4 @@ import org.uitto.replicated.NumberedEvent;
  * @param isInPlace whether it has changed an {@linkplain HandlerRunner#own owned} state, which later events change again
  */
 public record AppliedEvent<State>(
-        NumberedEvent event, NumberedEvent readBack, State state, boolean endsLife, boolean isInPlace) {
-    /** Returns the event as a group below protocol version 3 stores it, and as its followers apply it. */
-    public AppliedEvent<State> withoutNumber() {
-        return new AppliedEvent<>(
-                NumberedEvent.of(0, event.event()), NumberedEvent.of(0, readBack.event()), state, endsLife, isInPlace);
-    }
-}
+        NumberedEvent event, NumberedEvent readBack, State state, boolean endsLife, boolean isInPlace) {}

@@ -10,7 +10,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
-import org.uitto.kryo.SerializerBindings;
 import org.uitto.kryo.UnregisteredClassException;
 import org.uitto.kryo.UnregisteredClassFinder.Position;
 import org.uitto.kryo.internal.DeclaredType;
@@ -107,23 +106,6 @@ public final class BehaviorSerializabilityCheck {
                                     missing));
         }
         return Optional.empty();
-    }
-
-    /**
-     * Returns why {@code behavior} needs protocol version 3 as a hosted behavior; empty if it does not. That is never the case for a
-     * behavior that version 0.2 could run.
-     */
-    public static Optional<String> needsThirdVersion(ActorSystem<?> system, ReplicatedBehavior<?, ?, ?> behavior) {
-        BehaviorSerializabilityCheck classes = new BehaviorSerializabilityCheck(system, behavior.getClass());
-        SerializerBindings bindings = classes.kryo.bindings();
-        Object emptyState = Inside.emptyState(behavior);
-        boolean isDelegated = (emptyState != null && bindings.delegateFor(emptyState) != null)
-                || bindings.delegatesAll(DeclaredType.of(classes.types[EVENT]).raw())
-                || bindings.delegatesAll(DeclaredType.of(classes.types[STATE]).raw())
-                || classes.kryo.missingRegistrations(List.of(classes.types)).isPresent();
-        return isDelegated
-                ? Optional.of("its commands, events or states use another serializer than Kryo")
-                : Optional.empty();
     }
 
     /** Explains why the empty state cannot be serialized. If an id is missing, it lists all missing ids. */

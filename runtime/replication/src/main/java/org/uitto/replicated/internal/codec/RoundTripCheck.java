@@ -332,13 +332,13 @@ public final class RoundTripCheck {
     private Object readBack(Object value, boolean isEmbedded) throws CodecException, KryoSerializationException {
         if (isEmbedded) {
             RestingValue resting = kryo.rest(value);
-            ValueCodec.requireStorable(resting.shapes(), protocolVersion.getAsInt(), kryo);
+            ValueCodec.requireStorable(resting.shapes(), protocolVersion.getAsInt());
             return kryo.wake(resting);
         } else if (codec == null) {
             codec = new ValueCodec(system);
         }
         byte[] bytes = codec.write(List.of(value));
-        ValueCodec.requireStorable(codec.schemasAfter(bytes), protocolVersion.getAsInt(), kryo);
+        ValueCodec.requireStorable(codec.schemasAfter(bytes), protocolVersion.getAsInt());
         return codec.readSingle(ByteString.fromArrayUnsafe(bytes));
     }
 

@@ -101,24 +101,18 @@ public final class ValueCodec {
         return new ValueCodec(system, protocolVersion);
     }
 
-    /** Returns whether the group may store data with these schemas. Earlier releases cannot read classes without explicit ids, or byte strings. */
+    /** Returns whether the group may store data with these schemas. Uitto 0.8 cannot read byte strings. */
     public boolean mayStore(ClassShapes schemas) {
-        int version = protocolVersion.getAsInt();
-        return (version >= ProtocolVersion.FIFTH || schemas.namedClassId().isEmpty())
-                && (version >= ProtocolVersion.NINTH || !schemas.hasByteString());
+        return protocolVersion.getAsInt() >= ProtocolVersion.NINTH || !schemas.hasByteString();
     }
 
     /** Throws unless the group {@linkplain #mayStore may store} data with these schemas. */
     public void requireStorable(ClassShapes schemas) throws CodecException {
-        requireStorable(schemas, protocolVersion.getAsInt(), KryoCodec.get(system));
+        requireStorable(schemas, protocolVersion.getAsInt());
     }
 
-    static void requireStorable(ClassShapes schemas, int protocolVersion, KryoCodec kryo) throws CodecException {
-        if (protocolVersion < ProtocolVersion.FIFTH && schemas.namedClassId().isPresent()) {
-            throw new CodecException(kryo.nameOf(schemas.namedClassId().orElseThrow())
-                    + " has no explicit id, which needs protocol version 5. Update all nodes and run \"uitto upgrade\", or keep the"
-                    + " class in uitto.kryo.registrations until then");
-        } else if (protocolVersion < ProtocolVersion.NINTH && schemas.hasByteString()) {
+    static void requireStorable(ClassShapes schemas, int protocolVersion) throws CodecException {
+        if (protocolVersion < ProtocolVersion.NINTH && schemas.hasByteString()) {
             throw new CodecException(
                     "A field of Pekko's ByteString needs protocol version 9. Update all nodes and run \"uitto upgrade\", or use a byte[]");
         }

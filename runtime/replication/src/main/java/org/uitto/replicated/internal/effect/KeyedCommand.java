@@ -17,16 +17,12 @@ public sealed interface KeyedCommand extends KryoSerializable {
 
     Object message();
 
-    /** The form of protocol version 4. */
+    /** The form that a proxy of Uitto 0.8 sends until it knows the version of the group. Stashes may store it. */
     record Plain(String key, long fingerprint, Object message) implements KeyedCommand {}
 
-    /** The form of protocol version 5. A proxy sends it {@linkplain #plain plain} until it knows that the group has that version. */
+    /** The form that this node sends. */
     record Described(String key, long fingerprint, CommandDescription description, Object message)
-            implements KeyedCommand {
-        public Plain plain() {
-            return new Plain(key, fingerprint, message);
-        }
-    }
+            implements KeyedCommand {}
 
     /** Returns the number that is stored for a fingerprint which a caller has supplied. */
     static long hashOfFingerprint(String fingerprint) {

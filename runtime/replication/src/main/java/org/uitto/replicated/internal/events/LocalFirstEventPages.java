@@ -25,10 +25,8 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.internal.release.VersionExchange;
 import org.uitto.log.GroupId;
 import org.uitto.log.Lineage;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.pieces.PatientAsk;
 import org.uitto.platform.Platform;
-import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.protocol.EventPageSenderInfo;
 import org.uitto.replicated.internal.protocol.EventPageWithSender;
 import org.uitto.replicated.internal.protocol.EventPageWithSender.ReplicaFailedException;
@@ -85,9 +83,6 @@ public final class LocalFirstEventPages implements EventPageSource {
     private volatile VersionRequest versions = VersionRequest.NONE;
 
     private volatile Optional<String> entityId = Optional.empty();
-
-    /** Whether remote replicas understand {@link GetEntityEvents}; empty until one has reported the group's version. */
-    private volatile Optional<Boolean> hasFourthVersion = Optional.empty();
 
     /** Creates a reader. */
     public LocalFirstEventPages(PagesSetup setup) {
@@ -314,34 +309,19 @@ public final class LocalFirstEventPages implements EventPageSource {
         if (own.isPresent() && setup.ownContact().equals(Optional.of(contact))) {
             return AskPattern.<ReplicaInput, Object>ask(
                             own.get(),
-                            response -> request(index, response.narrow(), true, VersionRequest.NONE),
+                            response -> request(index, response.narrow(), VersionRequest.NONE),
                             REQUEST_TIMEOUT,
                             setup.system().scheduler())
                     // Otherwise each page would get a new thread on machines with two cores or fewer.
                     .thenApplyAsync(EventPageWithSender::of, setup.system().executionContext());
         }
         ActorSelection replica = setup.replicas().apply(contact);
-        if (part == null && entityId.isPresent() && hasFourthVersion.isEmpty()) {
-            return PatientAsk.<ReplicaStatus>ask(
-                            setup.system(),
-                            replica,
-                            response -> new ReplicaInput.GetReplicaStatus(response, false),
-                            REQUEST_TIMEOUT)
-                    .thenCompose(status -> {
-                        hasFourthVersion =
-                                Optional.of(status.group().configuration().version() >= ProtocolVersion.FOURTH);
-                        return ask(contact, index);
-                    });
-        }
         return askRemote(replica, index, versions);
     }
 
     private CompletionStage<EventPageWithSender> askRemote(ActorSelection replica, long index, VersionRequest wanted) {
         return PatientAsk.<Object>ask(
-                        setup.system(),
-                        replica,
-                        response -> request(index, response.narrow(), hasFourthVersion.orElse(false), wanted),
-                        REQUEST_TIMEOUT)
+                        setup.system(), replica, response -> request(index, response.narrow(), wanted), REQUEST_TIMEOUT)
                 .thenApply(EventPageWithSender::of)
                 .thenCompose(
                         reply -> reply.versionsHash() == 0 || importVersions(reply) || wanted == VersionRequest.CONTENT
@@ -360,12 +340,11 @@ public final class LocalFirstEventPages implements EventPageSource {
         return exchange.hasImported(reply.versionsHash());
     }
 
-    private ReplicaInput request(long index, ActorRef<EventPage> replyTo, boolean canFilter, VersionRequest wanted) {
+    private ReplicaInput request(long index, ActorRef<EventPage> replyTo, VersionRequest wanted) {
         if (part != null) {
             return new ReplicaInput.GetPartEvents(part, index, entityId.orElse(""), replyTo, wanted);
         }
-        return entityId.filter(_ -> canFilter)
-                .<ReplicaInput>map(id -> new GetEntityEvents(index, id, replyTo, wanted))
+        return entityId.<ReplicaInput>map(id -> new GetEntityEvents(index, id, replyTo, wanted))
                 .orElseGet(() -> new GetEvents(index, replyTo, true, wanted));
     }
 

@@ -57,10 +57,10 @@ public final class GroupKeys {
         /** The command for the application's machine; null if {@link #answer} is all there is to do. */
         public final @Nullable Object command;
 
-        private final KeyHandler.@Nullable Call call;
+        private final KeyHandler.Call call;
         private final boolean isInternal;
 
-        private Use(@Nullable Object command, KeyHandler.@Nullable Call call, boolean isInternal) {
+        private Use(@Nullable Object command, KeyHandler.Call call, boolean isInternal) {
             this.command = command;
             this.call = call;
             this.isInternal = isInternal;
@@ -68,23 +68,18 @@ public final class GroupKeys {
 
         /** Returns the steps that answer the command without the application's machine. */
         public List<Step> answer() {
-            return call != null
-                    ? Objects.requireNonNull(call.keyed.repeat())
-                    : List.of(
-                            new Step.Unhandled(
-                                    "Idempotency keys need protocol version 4. Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md."));
+            return Objects.requireNonNull(call.keyed.repeat());
         }
 
         /** Adds the key to {@code decision}, if the handler has taken the command. */
         public Decision<Object, Object> record(Decision<Object, Object> decision) {
-            KeyHandler.Call used = Objects.requireNonNull(call);
             if (!decision.isConsumed()) {
-                return isInternal ? used.withDirectReply(decision) : decision;
+                return isInternal ? call.withDirectReply(decision) : decision;
             }
-            Decision<Object, Object> recorded = used.record(decision, hasEffect(decision));
+            Decision<Object, Object> recorded = call.record(decision, hasEffect(decision));
             // A client's new key counts as growth, unless its command shrinks the state or is exempt.
             return isInternal
-                    ? used.withDirectReply(recorded)
+                    ? call.withDirectReply(recorded)
                     : recorded.withGrowth(() ->
                             decision.events().isEmpty() || decision.growth().getAsInt() >= 0 ? 1 : -1);
         }
@@ -99,9 +94,6 @@ public final class GroupKeys {
 
     /** Looks up the key of the command at {@code address}, whose message is {@code keyed}. Throws if it was used for a different command. */
     public Use check(Object state, Address address, KeyedCommand keyed) {
-        if (!context.hasFourthVersion()) {
-            return new Use(null, null, false);
-        }
         String id = address.id();
         KeyHandler.Call call = keys().new Call(StoredValues.rowsOf(state), address.slice(), id, keyed);
         if (id.isEmpty()) {

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
@@ -121,7 +122,7 @@ public final class InterceptedBehavior<Command, Event, State> extends Replicated
         private State requireNoFailure(State state) {
             if (state != null && machine.checksum(state).isEmpty()) {
                 throw new IllegalStateException(
-                        failures(state).entities().named().getFirst().text());
+                        failures(state).named().getFirst().text());
             }
             return state;
         }
@@ -166,7 +167,7 @@ public final class InterceptedBehavior<Command, Event, State> extends Replicated
         }
 
         @Override
-        public Failures failures(State state) {
+        public FailedEntities failures(State state) {
             return machine.failures(state);
         }
 

@@ -71,8 +71,8 @@ public interface StateMachine<Command, Event, State> {
     /** Returns the timers that the leader runs in {@code state}. */
     TimerSchedule<Command> timers(State state);
 
-    default Failures failures(State state) {
-        return Failures.NONE;
+    default FailedEntities failures(State state) {
+        return FailedEntities.NONE;
     }
 
     default Constraints constraints(State state) {
@@ -102,15 +102,6 @@ public interface StateMachine<Command, Event, State> {
      *     ahead. An empty element asks for a pause
      */
     record TimerSchedule<Command>(Timers<Command> next, Supplier<Iterator<Optional<Command>>> corrections) {}
-
-    /**
-     * The entities that this node's code cannot bring up to date.
-     *
-     * @param needLog whether no snapshot can hold their data, so that the log must be kept
-     */
-    record Failures(FailedEntities entities, boolean needLog) {
-        public static final Failures NONE = new Failures(FailedEntities.NONE, false);
-    }
 
     /**
      * The unique constraints of a group of entities.

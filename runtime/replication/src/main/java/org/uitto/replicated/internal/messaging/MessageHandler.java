@@ -169,9 +169,7 @@ final class MessageHandler {
     }
 
     private Effect<Object, Object> onBatch(Object state, MessageTable table, MessageCommand.Deliver batch) {
-        if (!context.machine.hasFourthVersion()) {
-            return refusal(upgradeAdvice());
-        } else if (!context.placementOf(state).slices().equals(Optional.of(batch.to()))) {
+        if (!context.placementOf(state).slices().equals(Optional.of(batch.to()))) {
             return effects.reply(batch.replyTo(), new MessageCommand.Delivered(false, List.of()));
         } else if (isInboxFull(table, batch)) {
             return refusal("The inbox of " + context.group()
@@ -201,11 +199,6 @@ final class MessageHandler {
 
     private static Effect<Object, Object> refusal(String reason) {
         return Decisions.effectOf(new Step.Unhandled(reason));
-    }
-
-    private String upgradeAdvice() {
-        return "Durable messages need protocol version 4 in group " + context.group()
-                + ". Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md.";
     }
 
     /**
@@ -298,9 +291,6 @@ final class MessageHandler {
             List<PostCommitSideEffect.Send<?>> messages,
             boolean isForwarded,
             Handling trace) {
-        if (!context.machine.hasFourthVersion()) {
-            throw new IllegalStateException(upgradeAdvice());
-        }
         isOverflowing |= isForwarded && isOutboxFull(table);
         Message.Party sender = new Message.Party(context.name, from.id(), from.slice());
         messages.forEach(send -> add(table, sender, send, trace));

@@ -36,7 +36,7 @@ public final class StashedAsks {
                 .filter(ReplyTargets::isAsk)
                 .ifPresent(ask -> Adapter.toClassic(ask)
                         .tell(
-                                isRemote(ask) && context.hasFifthVersion() ? failure : failure.toStatus(),
+                                isRemote(ask) ? failure : failure.toStatus(),
                                 org.apache.pekko.actor.ActorRef.noSender()));
     }
 
@@ -61,8 +61,7 @@ public final class StashedAsks {
         if (!(command instanceof KeyedCommand)) {
             int index = steps.indexOf(reply);
             steps.set(index, send);
-            if (context.hasFifthVersion()
-                    && ReplyTargets.isAsk(reply.replyTo())
+            if (ReplyTargets.isAsk(reply.replyTo())
                     && errors.forDirectSend(message) instanceof ErrorReplies.ErrorReply error) {
                 // An ask takes the first of the two that its release can read.
                 steps.add(index, new Step.Callback(() -> reply.replyTo().tell(error), false));

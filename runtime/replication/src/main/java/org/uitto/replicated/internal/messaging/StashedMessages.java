@@ -61,10 +61,8 @@ final class StashedMessages {
                 dispatcher.onUnstashed(Message.ofBytes(row));
             }
             if (change.kind() == StashChange.Kind.ADDED && handled != null) {
-                // An entry may be too small for two copies of the payload, but a leader of Uitto 0.4 needs it in the
-                // row.
-                Message copy = context.machine.hasFifthVersion() ? handled.withPayload(new byte[0]) : handled;
-                table.add(key, copy.toBytes());
+                // The stash has the payload, and an entry may be too small for two copies.
+                table.add(key, handled.withPayload(new byte[0]).toBytes());
                 dispatcher.onStashed(handled);
             }
         }

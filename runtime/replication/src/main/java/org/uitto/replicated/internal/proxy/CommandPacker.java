@@ -11,14 +11,11 @@ import java.util.function.BiConsumer;
 import org.apache.pekko.util.ByteString;
 import org.uitto.kryo.AskHome;
 import org.uitto.kryo.SizeLimit;
-import org.uitto.kryo.internal.ValueBuilder;
 import org.uitto.log.ProtocolVersion;
-import org.uitto.replicated.Envelope;
 import org.uitto.replicated.internal.codec.BufferTrimmer;
 import org.uitto.replicated.internal.codec.LocalCopies;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
-import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.part.ProcedureCall;
 import org.uitto.replicated.internal.part.Transact;
 import org.uitto.replicated.internal.protocol.CommandTraceContexts;
@@ -26,7 +23,6 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.CommandPayload;
 import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SerializedCommands;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
-import org.uitto.replicated.internal.protocol.StandIns;
 
 /**
  * Packs waiting commands into one message, up to a maximum count and size. A message holds either retries with
@@ -106,19 +102,8 @@ public final class CommandPacker {
             return request.withoutOwner();
         } else if (command instanceof ProcedureCall call) {
             return call.withoutOwner();
-        } else if (keyVersion >= ProtocolVersion.SEVENTH) {
-            return command;
-        } else if (command instanceof Envelope envelope && envelope.message() instanceof KeyedCommand keyed) {
-            return ValueBuilder.replacePart(envelope, keyed, readable(keyed));
         }
-        return command instanceof KeyedCommand keyed ? readable(keyed) : command;
-    }
-
-    private KeyedCommand readable(KeyedCommand command) {
-        KeyedCommand older = StandIns.of(command);
-        return keyVersion < ProtocolVersion.FIFTH && older instanceof KeyedCommand.Described described
-                ? described.plain()
-                : older;
+        return command;
     }
 
     /** Limits the number of commands in the next batches, in addition to the settings. */

@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.SizeLimit;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.Envelope;
 import org.uitto.replicated.ReplicationException;
@@ -232,10 +231,7 @@ final class CommandQueue {
                         isRetry,
                         true,
                         true,
-                        packer.keyVersion() >= ProtocolVersion.EIGHTH
-                                        && commands.stream().anyMatch(PendingCommand::hasKey)
-                                ? mark
-                                : BatchHeader.NO_MARK);
+                        commands.stream().anyMatch(PendingCommand::hasKey) ? mark : BatchHeader.NO_MARK);
                 CommandPayload payload = packed.get().payload();
                 messages.tellInOrder(
                         leader,

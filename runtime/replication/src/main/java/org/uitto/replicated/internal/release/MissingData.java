@@ -11,7 +11,7 @@ public record MissingData(Omission subject, Cause cause) {
         /** A field that is declared with {@code @Removed}. */
         DECLARED(" (declared with @Removed)"),
         DROPPED_BY_JACKSON(" (a removed Jackson property)"),
-        /** No further data is missing. The entry makes earlier releases of Uitto refuse the snapshot, and they print it in their error. */
+        /** No further data is missing. Before protocol version 6, the entry made earlier releases refuse the snapshot. */
         DOWNGRADE_GUARD(" (removed while Uitto 0.6 ran; if no peer has that data,"
                 + " start 0.6 again instead of the steps below, and see its docs/operate/upgrade.md)"),
         /** The writer of the snapshot did not know the data. */

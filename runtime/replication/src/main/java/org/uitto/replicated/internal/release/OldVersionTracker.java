@@ -18,7 +18,6 @@ import org.uitto.history.EventPage;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.internal.release.ClassVersions;
 import org.uitto.log.LogPosition;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.OldVersions;
 import org.uitto.replicated.OldVersions.Place;
 import org.uitto.replicated.OldVersions.Use;
@@ -139,8 +138,7 @@ final class OldVersionTracker implements VersionObserver {
         boolean hasOldStates = !replacedAtIndex.isEmpty() || !stored.onDisk().isEmpty();
         boolean hasOldData = hasOldStates
                 || ((classes.facts().hasOlderData() || (classes.removals().hasAccepted() && restoredIndex > 0))
-                        && !applied.isReplaying()
-                        && applied.codec().protocolVersion() >= ProtocolVersion.SIXTH)
+                        && !applied.isReplaying())
                 || (!events.classNames().isEmpty() && !applied.isReplaying())
                 || (finished != null && !finished.found.isEmpty());
         boolean hasUnreadable = stored.unreadable().count() + unreadableCommands.count() > 0;
@@ -177,14 +175,11 @@ final class OldVersionTracker implements VersionObserver {
             return;
         }
         boolean isRolledOut = checks.rollout.isComplete();
-        // Before version 6, a canary also counts its rollout as complete.
-        boolean isOnAllMembers = isRolledOut && applied.codec().protocolVersion() >= ProtocolVersion.SIXTH;
         Set<String> ofEvents = Set.copyOf(events.classNames());
         List<Object> inputs = List.of(
                 nameCount,
                 applied.schemas().schemas(),
                 isRolledOut,
-                isOnAllMembers,
                 hasUnreadable,
                 ofEvents,
                 snapshots.latestIndex(),
@@ -194,7 +189,7 @@ final class OldVersionTracker implements VersionObserver {
             List<GroupClasses.Used> used = applied.classes().with(applied.storedSchemas());
             RemovedFields removed = applied.removedFields();
             namesOtherRemovals =
-                    removed.update(used, name -> isOnAllMembers && (hasUnreadable || ofEvents.contains(name)));
+                    removed.update(used, name -> isRolledOut && (hasUnreadable || ofEvents.contains(name)));
             keepsRemovedValues = hasUnreadable && removed.hasUnnamed(used);
             skippedMigrations = !isRolledOut && classes.removals().isEnforced() && removed.hasUnnamed(used)
                     ? applied.classes().skippedMigrations(applied.storedSchemas())

@@ -156,7 +156,7 @@ public final class ReleaseChecks<State> {
     }
 
     long failedEntityCount() {
-        return machine.failures(applied.state()).entities().count();
+        return machine.failures(applied.state()).count();
     }
 
     /** Runs {@code task} on the replica's thread. Thread-safe. */

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.role.GroupStatus;
@@ -25,7 +24,7 @@ final class ReleaseHandover {
     /** Asks the voters if that is needed, and repeats it while this node leads. */
     void startRound() {
         candidates = Set.of();
-        isRoundDue = checks.setup.version().isAtLeast(ProtocolVersion.SIXTH) && checks.unservedCount() > 0;
+        isRoundDue = checks.unservedCount() > 0;
         if (isRoundDue) {
             checks.host.requestRaftStatus();
         }

@@ -6,14 +6,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.slf4j.LoggerFactory;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.Omission;
 import org.uitto.kryo.Removed;
 import org.uitto.kryo.internal.ClassModel;
-import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.log.EntryMetadata;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.release.GroupClasses.Used;
@@ -114,40 +111,12 @@ public final class RemovedFields {
     public EntryMetadata addTo(EntryMetadata metadata, List<Omission> skipped, List<Used> used) {
         List<Omission> fields = removedFrom(used).toList();
         List<Omission> omissions = new ArrayList<>(skipped);
-        List<Omission> others = new ArrayList<>();
-        fields.forEach(field -> (isUnderstoodByAllMembers(field) ? omissions : others).add(field));
-        others.stream().filter(field -> !named.contains(Field.of(field))).forEach(RemovedFields::warnOfDowngrade);
-        // Earlier releases cannot look these up in their classes, so they must refuse the snapshot with any classes.
-        others.stream()
-                .filter(field -> !isOfKryo(field))
-                .forEach(field -> omissions.add(
-                        new MissingData(Omission.ofAnything(field.text()), Cause.DOWNGRADE_GUARD).stored()));
+        omissions.addAll(fields);
         named.clear();
         fields.forEach(omission -> named.add(Field.of(omission)));
-        return with(with(metadata, EntryMetadata.OMISSIONS, omissions), EntryMetadata.REMOVED_FIELDS, others);
-    }
-
-    private static EntryMetadata with(EntryMetadata metadata, int tag, List<Omission> omissions) {
-        return omissions.isEmpty() ? metadata : metadata.with(tag, UnknownDataTracker.toBytes(omissions));
-    }
-
-    /** Uitto 0.5 recognizes the removed fields of Kryo's classes. It takes the others for skipped data, as earlier releases do with all. */
-    private boolean isUnderstoodByAllMembers(Omission field) {
-        return codec.protocolVersion() >= (isOfKryo(field) ? ProtocolVersion.FIFTH : ProtocolVersion.SIXTH);
-    }
-
-    private static boolean isOfKryo(Omission field) {
-        return field.classId() >= RegisteredType.FIRST_USER_ID;
-    }
-
-    private static void warnOfDowngrade(Omission field) {
-        LoggerFactory.getLogger(RemovedFields.class)
-                .warn(
-                        "The snapshots of this node no longer have {}. {} See docs/reference/earlier-versions.md.",
-                        field.text(),
-                        isOfKryo(field)
-                                ? "To restore that field, roll back the application before you downgrade Uitto."
-                                : "An earlier Uitto version refuses them, and needs the state of a peer without this removal.");
+        return omissions.isEmpty()
+                ? metadata
+                : metadata.with(EntryMetadata.OMISSIONS, UnknownDataTracker.toBytes(omissions));
     }
 
     private Stream<Omission> removedFrom(List<Used> used) {

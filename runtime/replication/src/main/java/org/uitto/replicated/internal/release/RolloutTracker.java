@@ -14,7 +14,6 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.SerializerBindings;
 import org.uitto.log.Configuration;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.ReleaseReport;
@@ -29,7 +28,7 @@ final class RolloutTracker {
     private static final Backoff BACKOFF = Backoff.between(Duration.ofMillis(500), Duration.ofSeconds(30));
     private static final Duration COPY_INTERVAL = Duration.ofSeconds(2);
 
-    /** In these roles, a status may have the initial members and protocol version 1, with which no member would be asked. */
+    /** In these roles, a status may have the initial members, which may not be those of the group. */
     private static final Set<GroupStatus.Role> WITHOUT_LOG =
             Set.of(GroupStatus.Role.RECOVERING, GroupStatus.Role.NEWCOMER, GroupStatus.Role.HALTED);
 
@@ -107,9 +106,7 @@ final class RolloutTracker {
         awaited.clear();
         isSoleVoter = successors.size() == 1;
         hasRequestedState = false;
-        if (Math.max(members.version(), checks.setup.version().get()) >= ProtocolVersion.SIXTH) {
-            awaited.addAll(members.peersOf(status.node()));
-        }
+        awaited.addAll(members.peersOf(status.node()));
         if (awaited.isEmpty() && !isComplete) {
             complete();
         }

@@ -12,7 +12,6 @@ import org.uitto.kryo.internal.ClassModel;
 import org.uitto.kryo.internal.RecordAnalysis;
 import org.uitto.kryo.internal.release.ClassVersions;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.release.GroupClasses.Used;
 
@@ -71,7 +70,7 @@ public record StateOrigin(ValueCodec codec, GroupClasses classes) {
     public byte[] toBytes(long origin, NodeId node, long index, List<Used> used) {
         List<Used> migrating =
                 used.stream().filter(each -> migrationOf(each.type()).exists()).toList();
-        if (origin == INITIAL && (migrating.isEmpty() || codec.protocolVersion() < ProtocolVersion.SIXTH)) {
+        if (origin == INITIAL && migrating.isEmpty()) {
             return new byte[0];
         }
         Output output = new Output(64, -1);

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.log.EntryKind;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.Payloads;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ContinueClockCorrection;
 import org.uitto.replicated.internal.state.LeaderTermState;
 
@@ -78,16 +77,12 @@ final class ClockCorrection<Command, State> {
             continueLater();
         } else {
             remaining = null;
-            if (replica.setup.version().isAtLeast(ProtocolVersion.THIRD)) {
-                byte[] time = ByteBuffer.allocate(Long.BYTES)
-                        .putLong(replica.setup.clock().getAsLong())
-                        .array();
-                proposer.accept(Payloads.single(
-                        EntryKind.NO_OP,
-                        EntryMetadata.NONE
-                                .with(EntryMetadata.TIME_SET_BACK, time)
-                                .toBytes()));
-            }
+            byte[] time = ByteBuffer.allocate(Long.BYTES)
+                    .putLong(replica.setup.clock().getAsLong())
+                    .array();
+            proposer.accept(Payloads.single(
+                    EntryKind.NO_OP,
+                    EntryMetadata.NONE.with(EntryMetadata.TIME_SET_BACK, time).toBytes()));
         }
     }
 }

@@ -1,6 +1,5 @@
 package org.uitto.replicated.internal.replica;
 
-import org.uitto.log.ProtocolVersion;
 import org.uitto.store.internal.StoreProvider;
 
 /**
@@ -27,10 +26,8 @@ final class DiskSpaceReclaimer {
         this.replica = replica;
     }
 
-    /** Before protocol version 4, a snapshot copies the whole store to the heap. */
     private boolean usesCheckpoints() {
-        return replica.applied.diskStore().isPresent()
-                && replica.setup.version().isAtLeast(ProtocolVersion.FOURTH);
+        return replica.applied.diskStore().isPresent();
     }
 
     void onCheck() {

@@ -20,8 +20,7 @@ import org.uitto.replicated.internal.state.EventAndReplySizeLimits;
 /** The leader as this replica knows it. Tells proxies where it is, and redirects their commands. Not thread-safe. */
 final class KnownLeader {
     /** The protocol versions that change how proxies send idempotency keys, latest first. */
-    private static final List<Integer> KEY_VERSIONS =
-            List.of(ProtocolVersion.NINTH, ProtocolVersion.EIGHTH, ProtocolVersion.SEVENTH, ProtocolVersion.FIFTH);
+    private static final List<Integer> KEY_VERSIONS = List.of(ProtocolVersion.NINTH, ProtocolVersion.EIGHTH);
 
     private final ReplicaSetup setup;
     private final ReplyBatcher replies;

@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.EntryKind;
 import org.uitto.log.Payloads;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.machine.ReplicaNotice;
@@ -60,7 +59,6 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
         this.term = term;
         LeadershipSetup parts = new LeadershipSetup(
                 replica.definition.addressing(),
-                replica.definition.mayLogStates(),
                 replica.codec,
                 replica.setup.settings(),
                 replica.applied.sessions(),
@@ -70,8 +68,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
                 replica.actor,
                 replica.limits,
                 replica.memory,
-                replica.repair::dispute,
-                () -> replica.setup.version().isAtLeast(ProtocolVersion.FOURTH));
+                replica.repair::dispute);
         this.leadership = new LeaderTermState<>(term, speculative, replica.machine, parts);
         this.batches = new CommandBatchHandler<>(
                 replica.codec,

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 import org.uitto.replicated.internal.idempotency.GroupKeys;
@@ -186,7 +187,7 @@ final class RowStateMachine implements StateMachine<Object, Object, Object> {
     }
 
     @Override
-    public Failures failures(Object state) {
+    public FailedEntities failures(Object state) {
         return machine.failures(unwrap(state));
     }
 

@@ -102,7 +102,7 @@ final class StatusReporter<Event, State> {
                 snapshots.isInProgress(),
                 applied.sessions().count(),
                 skipped.isEmpty() ? digest : "",
-                machine.failures(applied.state()).entities(),
+                machine.failures(applied.state()),
                 memory.reached(),
                 release.oldVersions(group.log().snapshot()),
                 views(),

@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
@@ -33,7 +32,6 @@ public final class Deduplicator {
     private final Sessions sessions;
     private final ReplyBatcher replies;
     private final Supplier<Set<CommandKey>> unanswered;
-    private final BooleanSupplier isRetryOfGapSafe;
     private final Map<Long, LeaderSession> senders = new LinkedHashMap<>();
 
     /** Caches the result of {@link #unanswered} for the current batch. */
@@ -43,19 +41,16 @@ public final class Deduplicator {
      * @param sessions the committed sessions
      * @param unanswered supplies the commands that this leader has handled and not answered yet
      * @param owners identifies a proxy, see {@link ProxyAddress#ownerOf}
-     * @param isRetryOfGapSafe whether every leader of the group logs {@link ReadOnlyResults} before it outdates them
      */
     public Deduplicator(
             Sessions sessions,
             ReplyBatcher replies,
             Supplier<Set<CommandKey>> unanswered,
-            ToLongFunction<ActorRef<?>> owners,
-            BooleanSupplier isRetryOfGapSafe) {
+            ToLongFunction<ActorRef<?>> owners) {
         this.owners = owners;
         this.sessions = sessions;
         this.replies = replies;
         this.unanswered = unanswered;
-        this.isRetryOfGapSafe = isRetryOfGapSafe;
     }
 
     /**
@@ -144,10 +139,10 @@ public final class Deduplicator {
         Optional<byte[]> reply = sessions.reply(session, number);
         if (kept != null) {
             replies.add(origin.proxy(), kept.toResult());
-        } else if (reply.isEmpty() && !sender.hasPassed(number) && isRetryOfGapSafe.getAsBoolean()) {
+        } else if (reply.isEmpty() && !sender.hasPassed(number)) {
             return false; // The later commands in the log are for other entities.
         } else {
-            // Without a reply, its result was dropped, or an earlier release has let a later command overtake it.
+            // Without a reply, its result was dropped.
             replies.add(origin.proxy(), StoredReply.toResult(number, reply.orElseGet(SessionReplyCache::evicted)));
         }
         return true;

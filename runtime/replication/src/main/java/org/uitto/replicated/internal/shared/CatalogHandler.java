@@ -3,7 +3,6 @@ package org.uitto.replicated.internal.shared;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.machine.RejectionException;
@@ -26,20 +25,7 @@ final class CatalogHandler {
         this.host = host;
     }
 
-    boolean isEnabled() {
-        return context.protocolVersion().getAsInt() >= ProtocolVersion.SEVENTH;
-    }
-
-    void requireVersion() {
-        if (!isEnabled()) {
-            throw new RejectionException(
-                    Rejection.of(
-                            "A shared log needs protocol version 7. Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md."));
-        }
-    }
-
     Decision<Object, SharedState> addParts(SharedState state, LogCommand.AddParts add) {
-        requireVersion();
         List<Object> events = add.parts().stream()
                 .distinct()
                 .filter(part -> state.catalog.find(part) == null

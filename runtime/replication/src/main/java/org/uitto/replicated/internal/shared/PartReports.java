@@ -21,7 +21,6 @@ import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.machine.Parts;
 import org.uitto.replicated.internal.machine.StateMachine.Checksum;
 import org.uitto.replicated.internal.machine.StateMachine.Constraints;
-import org.uitto.replicated.internal.machine.StateMachine.Failures;
 import org.uitto.replicated.internal.machine.StateMachine.TimerSchedule;
 import org.uitto.replicated.internal.machine.UnreadableValues;
 import org.uitto.replicated.internal.part.InPart;
@@ -155,21 +154,18 @@ final class PartReports implements Parts<SharedState> {
         });
     }
 
-    Failures failures(SharedState state) {
+    FailedEntities failures(SharedState state) {
         List<FailedEntities.Failure> named = new ArrayList<>();
         AtomicInteger count = new AtomicInteger();
         runners.forEach(state, (runner, own) -> {
-            FailedEntities failed = runner.machine.failures(own).entities();
+            FailedEntities failed = runner.machine.failures(own);
             count.addAndGet(failed.count());
             failed.named()
                     .forEach(each -> named.add(new FailedEntities.Failure(
                             InPart.keyOf(runner.row.name(), each.entityId()), each.event(), each.error())));
         });
-        return new Failures(
-                new FailedEntities(
-                        count.get(),
-                        named.stream().limit(FailedEntities.MAX_NAMED).toList()),
-                false);
+        return new FailedEntities(
+                count.get(), named.stream().limit(FailedEntities.MAX_NAMED).toList());
     }
 
     Constraints constraints(SharedState state) {

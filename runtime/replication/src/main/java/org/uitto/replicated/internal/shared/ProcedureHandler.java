@@ -16,7 +16,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.logging.internal.RateLimitedLogger;
 import org.uitto.platform.Platform;
 import org.uitto.replicated.Envelope;
@@ -215,10 +214,6 @@ final class ProcedureHandler implements CallHandler<SharedState> {
         }
 
         Result result() {
-            if (context.protocolVersion().getAsInt() < ProtocolVersion.EIGHTH) {
-                throw new RejectionException(Rejection.of("A replica runs procedures only with protocol version 8."
-                        + " Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md."));
-            }
             return resultOf(Run::expand);
         }
 

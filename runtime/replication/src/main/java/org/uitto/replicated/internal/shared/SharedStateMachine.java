@@ -10,6 +10,7 @@ import java.util.OptionalLong;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.ProtocolVersion;
+import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.MessageStatus;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.effect.Decision;
@@ -165,10 +166,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
                 transactions.keys.eraser().start(start);
                 yield Decision.none(state);
             }
-            case Transact request -> {
-                catalog.requireVersion();
-                yield transactions.handle(state, request, trace);
-            }
+            case Transact request -> transactions.handle(state, request, trace);
             case ProcedureHandler.ExpandedCall call -> procedures.handle(state, call, trace);
             case ProcedureCall call -> procedures.read(state, call);
             case LogCommand own -> handle(state, own);
@@ -377,7 +375,6 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
     private @Nullable Object prerequisiteOfKey(SharedState state, Transact request) {
         if (state.catalog.find(Transact.KEYS_PART) == null) {
             return request.header().mode() == Transact.Mode.COMMIT
-                            && catalog.isEnabled()
                             && log.types().containsKey(Transact.KEYS_PART)
                     ? new CatalogHandler.AddBuiltIn(Transact.KEYS_PART, request.keyMailbox())
                     : null;
@@ -483,7 +480,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
     }
 
     @Override
-    public Failures failures(SharedState state) {
+    public FailedEntities failures(SharedState state) {
         return reports.failures(state);
     }
 

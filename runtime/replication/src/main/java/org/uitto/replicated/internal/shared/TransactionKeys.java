@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.idempotency.KeyFences;
 import org.uitto.replicated.internal.idempotency.KeyTask;
@@ -131,8 +130,7 @@ final class TransactionKeys {
         return fences;
     }
 
-    /** A caller sends a mark only after it has received one, so an earlier protocol version gives none. */
     long mark() {
-        return context.protocolVersion().getAsInt() >= ProtocolVersion.EIGHTH ? fences().mark() : Transact.NO_MARK;
+        return fences().mark();
     }
 }

@@ -14,7 +14,6 @@ import org.uitto.kryo.internal.release.ClassVersions;
 import org.uitto.log.EntryKind;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.Payloads;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.codec.BufferTrimmer;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
@@ -32,9 +31,6 @@ final class CommandEntryWriter {
     private final ValueCodec codec;
     private final EventAndReplySizeLimits limits;
 
-    /** Such a group logs facts with every protocol version, because a state without a removed field replaces a stored value. */
-    private final boolean mayLogStates;
-
     private final int maxEntryBytes;
     private final Output entry = new Output(256, -1);
 
@@ -48,8 +44,7 @@ final class CommandEntryWriter {
     private List<String> loggedFacts = List.of();
     private int keyBytes;
 
-    CommandEntryWriter(ValueCodec codec, EventAndReplySizeLimits limits, boolean mayLogStates) {
-        this.mayLogStates = mayLogStates;
+    CommandEntryWriter(ValueCodec codec, EventAndReplySizeLimits limits) {
         this.codec = codec;
         this.limits = limits;
         this.facts = KryoCodec.get(codec.system()).versions().facts();
@@ -140,7 +135,7 @@ final class CommandEntryWriter {
     @SuppressWarnings("ReferenceEquality") // The list is identical until the facts change.
     private void proposeFacts(Payloads.Builder proposals) {
         List<String> all = facts.all();
-        if (all == loggedFacts || (!mayLogStates && codec.protocolVersion() < ProtocolVersion.SIXTH)) {
+        if (all == loggedFacts) {
             return;
         }
         Set<String> logged = Set.copyOf(loggedFacts);

@@ -114,7 +114,7 @@ final class CommandProposer<Command, Event, State> {
         this.confirmations = confirmations;
         this.slowHandlers = slowHandlers;
         this.rejections = new RejectedCommandLogger(setup.context()::getLog);
-        this.entries = new CommandEntryWriter(setup.codec(), setup.limits(), setup.mayLogStates());
+        this.entries = new CommandEntryWriter(setup.codec(), setup.limits());
         this.copies = new LocalCopies(setup.codec());
     }
 
@@ -358,9 +358,7 @@ final class CommandProposer<Command, Event, State> {
             @Nullable String entityId,
             Decision<Event, State> decision) {
         if (session != null) {
-            // Before version 4, the next leader cannot tell a harmless gap in the log from one that an earlier release
-            // has left.
-            session.results().add(result, setup.hasFourthVersion().getAsBoolean() ? entityId : null);
+            session.results().add(result, entityId);
         } else if (decision.steps().isEmpty() && !decision.hasBarrier()) {
             return;
         }

@@ -232,14 +232,6 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
         return new StateVersion<>(machine, diskStore(), state, sessions, index, origin);
     }
 
-    /**
-     * Returns whether only the log and the previous snapshot can keep the data of failed entities, so that no snapshot
-     * may be taken.
-     */
-    boolean needsLogForFailedEntities() {
-        return machine.failures(state).needLog();
-    }
-
     @Override
     public State state() {
         return state;

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -65,11 +64,9 @@ public final class LeaderTermState<Command, Event, State> {
      * @param clock milliseconds since the epoch
      * @param memory null if no memory limit applies
      * @param dispute why new commands are rejected, if there is a reason
-     * @param hasFourthVersion whether the group has agreed on protocol version 4
      */
     public record LeadershipSetup(
             EntityAddressing entities,
-            boolean mayLogStates,
             ValueCodec codec,
             ReplicaSettings settings,
             Sessions sessions,
@@ -79,8 +76,7 @@ public final class LeaderTermState<Command, Event, State> {
             ActorContext<ReplicaInput> context,
             EventAndReplySizeLimits limits,
             @Nullable GroupMemoryLimit memory,
-            Supplier<Optional<String>> dispute,
-            BooleanSupplier hasFourthVersion) {}
+            Supplier<Optional<String>> dispute) {}
 
     private final long term;
     private final StateMachine<Command, Event, State> machine;
@@ -123,8 +119,7 @@ public final class LeaderTermState<Command, Event, State> {
         this.entities = setup.entities();
         this.setup = setup;
         this.replies = setup.replies();
-        this.deduplicator = new Deduplicator(
-                setup.sessions(), replies, this::unansweredKeys, this::ownerOf, setup.hasFourthVersion());
+        this.deduplicator = new Deduplicator(setup.sessions(), replies, this::unansweredKeys, this::ownerOf);
 
         this.deliveries = new DeliveryTracker(term, replies, setup.context());
         this.mailboxes = new CommandMailboxes<>(term, setup.context(), entities);
@@ -458,10 +453,7 @@ public final class LeaderTermState<Command, Event, State> {
      */
     private boolean dispatch(LeaderSession session, QueuedCommand<Command> queued) {
         boolean isOccupied = mailboxes.isOccupiedFor(queued);
-        // Before version 4, the next leader would not accept the gap that later commands leave in the log.
-        if (isOccupied
-                && (entities.equals(EntityAddressing.NONE)
-                        || (queued.entityId != null && setup.hasFourthVersion().getAsBoolean()))) {
+        if (isOccupied && (entities.equals(EntityAddressing.NONE) || queued.entityId != null)) {
             mailboxes.enqueue(queued, false);
         } else if (isOccupied || (queued.entityId == null && mailboxes.hasCommandsOf(session))) {
             blockedSessions.add(session);

@@ -75,10 +75,6 @@ public final class Snapshotter implements SnapshotControl {
     private static final String NOT_PARTICIPATING =
             "this node has stopped participating in the group; see its status for the reason";
 
-    private static final String FAILED_ENTITIES =
-            "the log keeps the events of failed entities (see status), and a snapshot can hold them only"
-                    + " in protocol version 3. Deploy code that can apply them, or run upgrade";
-
     private final NodeId self;
     private final ReplicaSettings settings;
     private final CommittedState<?, ?> applied;
@@ -247,7 +243,6 @@ public final class Snapshotter implements SnapshotControl {
     private boolean isLogNeeded() {
         boolean isForRollback = isPostponed && !hasTakenAny && !isHeapFull && !isAfterRelease();
         return applied.skipped().isStateless()
-                || applied.needsLogForFailedEntities()
                 || ((isForRollback || applied.skipped().isLostInSnapshot())
                         && (bytesSinceSnapshot - thresholdBytes()) / SKIPPED_DATA_LOG_FACTOR
                                 < settings.snapshotAfterBytes());
@@ -343,8 +338,6 @@ public final class Snapshotter implements SnapshotControl {
                             Optional.of(
                                     "This node's classes cannot represent " + applied.skipped()
                                             + ", so its state is incomplete. Update this node. If a field is no longer needed, declare it with @Removed.")));
-        } else if (applied.needsLogForFailedEntities()) {
-            replyTo.tell(outcome(SnapshotOutcome.Result.FAILED, Optional.of(FAILED_ENTITIES)));
         } else if (applied.index() == latestIndex || !applied.hasState()) {
             confirm(replyTo, SnapshotOutcome.Result.NOTHING_NEW);
         } else {

@@ -105,17 +105,6 @@ class CommandOrderTest {
     }
 
     @Test
-    void aCommandThatWasOvertakenUnderAnEarlierReleaseHasAnUnknownOutcome() throws Exception {
-        harness.loseLeadership();
-        harness.committed(harness.entryAfterGap(2, "deposit"));
-
-        harness.lead(3).sendNumbered(1, true, withdraw);
-
-        assertInstanceOf(ReplyLost.class, harness.results().getFirst());
-        assertEquals(0, calls.get());
-    }
-
-    @Test
     void anAcknowledgedReadIsNeverLogged() {
         harness.sendLocal(harness.recall(), harness.recall());
         confirm();

@@ -223,12 +223,6 @@ public final class ReplicaHarness implements AutoCloseable {
         return entryOf(ofTerm, word, Optional.empty());
     }
 
-    /** Returns the entry of a command whose predecessor is neither logged nor acknowledged. */
-    EntryBatch entryAfterGap(long ofTerm, String word) throws CodecException {
-        nextNumber++;
-        return entryOf(ofTerm, word);
-    }
-
     /** Also stores the serialized reply in the entry. */
     EntryBatch entryOf(long ofTerm, String word, Optional<byte[]> reply) throws CodecException {
         BatchHeader header = new BatchHeader(SESSION, ofTerm, 1, nextNumber, firstUnanswered, false);

@@ -87,7 +87,7 @@ record Program(Style style, StateKind state, Set<Feature> features, List<String>
         if (Program.class.getResource("/org/apache/pekko/serialization/jackson/JacksonMigration.class") == null) {
             features.remove(Feature.JACKSON);
         }
-        if (!features.contains(Feature.VIEWS) || operations.contains(Operation.UPGRADE)) {
+        if (!features.contains(Feature.VIEWS)) {
             features.remove(Feature.FAILING_VIEW);
         }
         if (style == Style.REPLICATED) { // It has no adapters, and its state is never null.

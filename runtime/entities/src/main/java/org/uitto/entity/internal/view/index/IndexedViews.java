@@ -71,7 +71,7 @@ public final class IndexedViews implements ReplicaViews {
     @Override
     public byte[] checksums(EntityTable table) {
         try {
-            return views.views().isEmpty() || table.isOnDisk() || !context.hasFifthVersion()
+            return views.views().isEmpty() || table.isOnDisk()
                     ? new byte[0]
                     : new ViewChecksums(views.codec()).of(table, views);
         } catch (Throwable e) {
@@ -102,7 +102,7 @@ public final class IndexedViews implements ReplicaViews {
     @Override
     public byte[] built() {
         ViewIndex latest = index;
-        return latest == null || !context.hasFifthVersion() ? new byte[0] : ViewChecksums.naming(latest.builtViews());
+        return latest == null ? new byte[0] : ViewChecksums.naming(latest.builtViews());
     }
 
     @Override

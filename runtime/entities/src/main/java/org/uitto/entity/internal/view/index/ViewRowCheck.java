@@ -6,22 +6,16 @@ import org.uitto.entity.internal.storage.RecordChange;
 import org.uitto.entity.internal.view.EntityRows;
 import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.StoredValue;
-import org.uitto.log.ProtocolVersion;
 
 /** Checks the rows that a command leads to, on the leader. */
 public final class ViewRowCheck {
-    /** More rows of one entity disable the view on a node of Uitto 0.5. */
-    private static final int MAX_ROWS_IN_FIFTH_VERSION = 100;
 
     private ViewRowCheck() {}
 
     /** Throws an {@link IllegalArgumentException} if a command would disable a working view, or take its entity's rows beyond a limit. */
     public static void requireValidRows(EntityTable before, EntityTable after) {
         RecordChange change = after.lastChange();
-        if (change != null
-                && change.record != null
-                && !change.equals(before.lastChange())
-                && ViewIndex.of(change).context.hasFifthVersion()) {
+        if (change != null && change.record != null && !change.equals(before.lastChange())) {
             requireValidRows(ViewIndex.of(change), before, change.entityId, change.record);
         }
     }
@@ -33,13 +27,6 @@ public final class ViewRowCheck {
             throw new IllegalArgumentException("Nothing was persisted, because " + own.exceededLimit() + ".");
         }
         for (ViewState view : index.views) {
-            if (index.context.protocolVersion().getAsInt() < ProtocolVersion.SIXTH
-                    && own.countIn(view.keys) > MAX_ROWS_IN_FIFTH_VERSION
-                    && rowsIn(index, before, id).countIn(view.keys) <= MAX_ROWS_IN_FIFTH_VERSION) {
-                throw new IllegalArgumentException("Nothing was persisted, because entity \"" + id
-                        + "\" would have more than " + MAX_ROWS_IN_FIFTH_VERSION + " rows in " + view.view + ", which "
-                        + ViewIndex.needsUpgrade(ProtocolVersion.SIXTH) + ".");
-            }
             RestingValue failure = own.failureIn(view.keys);
             if (failure != null
                     && index.isWorking(view)

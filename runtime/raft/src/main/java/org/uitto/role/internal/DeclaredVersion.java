@@ -21,9 +21,9 @@ record DeclaredVersion(RaftSetup setup, LogView log) {
                 wanted, setup.settings().oldestVersion(), setup.settings().version());
     }
 
-    /** @param hasIdentity whether this node has recorded the group's identity, which is committed after the first configuration */
-    int inMessages(boolean hasIdentity) {
-        return hasIdentity || isEstablished() || !setup.configuration().isVoter(setup.self())
+    /** @param isStarted whether this node has recorded the group's identity, or the receiver has shown that it has a log */
+    int inMessages(boolean isStarted) {
+        return isStarted || isEstablished() || !setup.configuration().isVoter(setup.self())
                 ? setup.settings().version()
                 : initial();
     }

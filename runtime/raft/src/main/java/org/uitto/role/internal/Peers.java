@@ -1,10 +1,14 @@
 package org.uitto.role.internal;
 
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
+import org.uitto.core.PeerMessage;
 import org.uitto.core.Transition.Outbound;
 import org.uitto.log.GroupIdentity;
+import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
 import org.uitto.log.StorageId;
 import org.uitto.log.StorageRecord;
@@ -35,6 +39,9 @@ final class Peers {
     private Optional<GroupIdentity> followed = Optional.empty();
 
     private long followedAtNanos;
+
+    /** The peers whose last request for a vote has shown a log. If that is old, they count only the votes of updated nodes. */
+    private final Set<NodeId> candidatesWithLog = new HashSet<>();
 
     Peers(RaftSetup setup, Supplier<Logger> logger, StorageRecord record, NodeIncarnation ownStart, LogView log) {
         this.setup = setup;
@@ -68,8 +75,9 @@ final class Peers {
     /** Sends a message, without any guarantee of delivery. */
     void send(Outbound outbound) {
         setup.observer().onSent(outbound.to(), outbound.message());
-        SenderGroupAndVersion senderInfo =
-                groupFilter.senderInfoFor(outbound.to(), group()).withVersion(version.inMessages(group().isPresent()));
+        SenderGroupAndVersion senderInfo = groupFilter
+                .senderInfoFor(outbound.to(), group())
+                .withVersion(version.inMessages(group().isPresent() || candidatesWithLog.contains(outbound.to())));
         setup.transport()
                 .send(
                         outbound.to(),
@@ -80,6 +88,11 @@ final class Peers {
     /** Classifies the sender of a newly received {@code envelope}. */
     ForeignGroupFilter.Origin originOf(PeerEnvelope envelope) {
         NodeId peer = envelope.message().from();
+        switch (envelope.message()) {
+            case PeerMessage.RequestPreVote request -> recordCandidate(peer, request.lastLog());
+            case PeerMessage.RequestVote request -> recordCandidate(peer, request.lastLog());
+            default -> {}
+        }
         StorageId storage = envelope.start().storage();
         boolean isDeclaredLost = storages.record().isLost(storage);
         // After a restore the former cluster may still be running, and only a node without an identity could mistake
@@ -106,6 +119,14 @@ final class Peers {
         StorageId storage = envelope.start().storage();
         if (!storages.record().isLost(storage) || storages.record().isFenced(storage)) {
             setup.transport().heardFromUndeclared(envelope.message().from(), envelope.contact());
+        }
+    }
+
+    private void recordCandidate(NodeId peer, LogPosition lastLog) {
+        if (lastLog.index() > 0) {
+            candidatesWithLog.add(peer);
+        } else {
+            candidatesWithLog.remove(peer);
         }
     }
 

@@ -61,7 +61,7 @@ class RaftSimulationTest {
 
     @Tag("thorough")
     @ParameterizedTest
-    @ValueSource(longs = 726)
+    @ValueSource(longs = {96, 726})
     void invariantsHoldUnderTheSeedOfAPastFault(long seed) throws Exception {
         assertEquals(1, search(seed, 1).seedCount());
     }

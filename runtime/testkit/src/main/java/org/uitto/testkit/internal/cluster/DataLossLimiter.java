@@ -149,7 +149,7 @@ public final class DataLossLimiter {
     }
 
     /** Returns whether nodes may be restarted, which is not the case while a rollback is undetected. */
-    boolean mayRestart() {
+    public boolean mayRestart() {
         undetectedRollbacks.removeIf(node -> groups().allMatch(group -> group.hasDetectedRollback(node)));
         return undetectedRollbacks.isEmpty();
     }

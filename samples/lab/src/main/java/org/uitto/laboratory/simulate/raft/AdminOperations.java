@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.TransferOutcome;
 import org.uitto.role.internal.RaftInput.ChangeReply;
 import org.uitto.testkit.SeededRandom;
@@ -52,12 +52,12 @@ public final class AdminOperations {
         });
     }
 
-    /** Periodically adds and removes random nodes, or makes the group agree on the current protocol version. */
-    public void startMembershipChanges(DataLossLimiter losses) {
+    /** Periodically adds and removes random nodes, or makes the group agree on a protocol {@code version}. */
+    public void startMembershipChanges(DataLossLimiter losses, IntSupplier version) {
         cluster.system().spawn("changes", Behaviors.<ChangeReply>ignore(), replyTo -> {
             SeededRandom random = cluster.world().random("times of changes of members");
             repeat(random, 2_000, generator -> {
-                MembershipChange change = randomChange(generator);
+                MembershipChange change = randomChange(generator, version.getAsInt());
                 // A change that relies on a node whose disk loss no leader has detected yet might never complete.
                 if (!losses.hasUnrepairedLoss() && isWanted(Fault.CHANGE_OF_MEMBERS, "membership change: " + change)) {
                     nodes.forEach(node -> cluster.changeMembers(node, change, replyTo));
@@ -84,7 +84,7 @@ public final class AdminOperations {
         return isWanted;
     }
 
-    private MembershipChange randomChange(SeededRandom random) {
+    private MembershipChange randomChange(SeededRandom random, int version) {
         MembershipChange change = MembershipChange.NONE;
         for (NodeId node : nodes) {
             Member member = SimulatedCluster.memberAt(node);
@@ -97,6 +97,6 @@ public final class AdminOperations {
         }
         MembershipChange requested = random.chance(0.1) ? change.byForce() : change;
         // An empty change is replaced by a version upgrade.
-        return change.equals(MembershipChange.NONE) ? requested.agreeingOn(ProtocolVersion.PRESENT) : requested;
+        return change.equals(MembershipChange.NONE) ? requested.agreeingOn(version) : requested;
     }
 }

@@ -11,9 +11,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.role.internal.RoleObserver;
-import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.Story;
 import org.uitto.testkit.TestKitFailure;
 import org.uitto.testkit.internal.cluster.ClusterSettings;
@@ -53,7 +51,7 @@ public final class RaftRun {
     private final World world;
     private final RunSetup swarm;
     private final InjectedBug bug;
-    private final SeededRandom versions;
+    private final RollingUpdate releases;
     private final Coverage coverage = new Coverage();
     private final SimulatedSystem system;
     private final SingleGroupCluster cluster;
@@ -80,7 +78,6 @@ public final class RaftRun {
         this.world = plan.world();
         this.swarm = setup.apply(world);
         this.bug = bug;
-        this.versions = world.random("initial versions");
         this.system = world.boot(swarm.serializing() ? SERIALIZING : PLAIN);
         this.cluster = new SingleGroupCluster(
                 world,
@@ -91,6 +88,7 @@ public final class RaftRun {
                 this::observerOf);
         this.story = new Story(cluster.nodes().stream().map(NodeId::value).toList());
         this.faults = new FaultInjector(cluster, this::start, story, true, coverage);
+        this.releases = new RollingUpdate(cluster, faults);
         this.nemesis = new FaultGenerator(cluster, faults, plan, intensity);
         this.replicas = new ReplicaMonitor(cluster, "Raft", new StateCorruptor());
         this.history = new History<>(world::nowNanos);
@@ -167,12 +165,7 @@ public final class RaftRun {
     }
 
     private void start(NodeId node) {
-        // The nodes may differ in this setting, and change it when they restart.
-        cluster.settings()
-                .initialVersion(
-                        versions.chance(readsOnNodes ? 0.97 : 0.7)
-                                ? ProtocolVersion.PRESENT
-                                : 1 + versions.below(ProtocolVersion.PRESENT));
+        releases.configure(node);
         cluster.start(node, ReplicatedRegisters::new);
         if (readsOnNodes) {
             startReader(node);
@@ -231,6 +224,9 @@ public final class RaftRun {
         readsOnNodes = operations == 0
                 && bug == InjectedBug.NONE
                 && world.random("readers on nodes").chance(0.3);
+        if (operations == 0 && bug == InjectedBug.NONE) {
+            releases.mayStartOld();
+        }
         cluster.nodes().forEach(this::start);
         replicas.start();
         int number = 0;
@@ -244,7 +240,7 @@ public final class RaftRun {
             admin.startLeadershipTransfers();
         }
         if (bug == InjectedBug.NONE && !swarm.others().isEmpty()) {
-            admin.startMembershipChanges(faults.losses());
+            admin.startMembershipChanges(faults.losses(), releases::upgradeVersion);
         }
         if (operations > 0) {
             awaitOperations(operations - operations / 10);

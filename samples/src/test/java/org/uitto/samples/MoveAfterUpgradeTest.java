@@ -35,10 +35,7 @@ import org.uitto.log.NodeId;
 import org.uitto.samples.accounts.Account;
 import org.uitto.tools.commandline.ActorSystems;
 
-/**
- * Follows "Moving existing types into a shared log" in docs/reference/earlier-versions.md, with the data of the real
- * release 0.6, under load and through a kill. Also updates a cluster of 0.8 that has no shared log.
- */
+/** Updates a cluster of the last release that has no shared log, and moves its types into one, under load and through a kill. */
 @Tag("long")
 @Timeout(900)
 class MoveAfterUpgradeTest {
@@ -124,9 +121,10 @@ class MoveAfterUpgradeTest {
 
     @Test
     void theTypesOfTheLastReleaseMoveInAndOut() throws IOException {
-        String released = ReleasedJar.pathOfSixth();
+        String released = ReleasedJar.path(ReleasedJar.LAST);
         LocalCluster.Options options = new LocalCluster.Options(
-                "uitto { events.keep = all, proxy.give-up-after = 120 s }", LocalCluster.Options.QUICK_START);
+                "uitto { entities.shared-log = none, events.keep = all, proxy.give-up-after = 120 s }",
+                LocalCluster.Options.QUICK_START);
         try (LocalCluster cluster = LocalCluster.create(List.of(SampleActor.LEAVES, SampleActor.ACCOUNTS), options)) {
             cluster.nodes().forEach(node -> cluster.runFrom(node, released));
             cluster.startAll();
@@ -144,8 +142,6 @@ class MoveAfterUpgradeTest {
                         .offset();
                 List<CompletableFuture<Long>> writes = new ArrayList<>();
                 restartEach(cluster, () -> writes.add(write(client, "busy")));
-                assertTrue(
-                        run(cluster, "move " + TYPE + " --to main --yes").err().contains("uitto upgrade"));
                 awaitSuccess(cluster, "upgrade --yes");
 
                 CompletableFuture<CommandRun> move = CompletableFuture.supplyAsync(

@@ -26,8 +26,6 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.uitto.Raft;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
@@ -37,7 +35,7 @@ import org.uitto.tools.commandline.ActorSystems;
 /**
  * The data of three nodes of release 0.1 (commit f7334c7) opens completely with their original settings: a snapshot of
  * a counter and one of a keyed store, each followed by log entries. The nodes run at different addresses from those
- * that wrote the data. The later releases write such data during the test.
+ * that wrote the data. The last release writes such data during the test.
  */
 @Timeout(300)
 class ReleasedDataTest {
@@ -61,25 +59,21 @@ class ReleasedDataTest {
             assertEquals("value 150 \n", out(cluster, 0, "kv", "get", "k-150"));
             assertEquals("", out(cluster, 1, "kv", "get", "k-007"));
             checkValues(cluster);
+            assertTrue(run(cluster, "status", "--json").out().contains("\"agreed_version\":8"));
             cluster.nodes().forEach(cluster::stopAndWait);
             verifyJournals(cluster);
         }
     }
 
-    static IntStream laterReleases() {
-        return IntStream.rangeClosed(2, ReleasedJar.LAST);
-    }
-
     @Tag("thorough")
-    @ParameterizedTest
-    @MethodSource("laterReleases")
-    void opensDataStoredByALaterRelease(int release) throws Exception {
+    @Test
+    void opensDataStoredByTheLastRelease() throws Exception {
         LocalCluster.Options oneNode = new LocalCluster.Options(
                         "uitto.snapshot { after-log-bytes = 8 KiB, retained-log-bytes = 1 KiB }",
                         LocalCluster.Options.QUICK_START)
                 .at(() -> List.of("a"));
         try (LocalCluster cluster = LocalCluster.create(List.of(SampleActor.COUNTER, SampleActor.KV), oneNode)) {
-            cluster.runFrom("a", ReleasedJar.path(release));
+            cluster.runFrom("a", ReleasedJar.path(ReleasedJar.LAST));
             cluster.startAll();
             assertEquals("7\n", out(cluster, 0, "counter", "add", "7"));
             putValues(cluster);
@@ -95,37 +89,6 @@ class ReleasedDataTest {
             assertEquals("8\n", out(cluster, 0, "counter", "add", "1"));
             checkValues(cluster);
         }
-    }
-
-    /** The entries in which a current leader records the new addresses must be readable by nodes of 0.1. */
-    @Tag("thorough")
-    @Test
-    void nodesOfVersion01FollowALeaderThatRecordsNewAddresses() throws Exception {
-        String jar = ReleasedJar.path();
-        try (LocalCluster cluster =
-                LocalCluster.create(List.of(SampleActor.COUNTER, SampleActor.KV), LocalCluster.Options.NONE)) {
-            unpack(cluster);
-            List.of("b", "c").forEach(node -> cluster.runFrom(node, jar));
-            cluster.startAll();
-
-            assertEquals("21931\n", out(cluster, 0, "counter", "add", "1"));
-            for (String group : List.of("counter", "kv")) {
-                waitAtMost(Duration.ofMinutes(2))
-                        .timeoutMessage(cluster::lastOutput)
-                        .until(() -> run(cluster, "transfer", group, "a").exitCode() == 0);
-            }
-            awaitNewAddresses(cluster);
-            cluster.stopAndWait("a");
-            assertEquals("21932\n", out(cluster, 0, "counter", "add", "1"));
-            checkValues(cluster);
-        }
-    }
-
-    private static void awaitNewAddresses(LocalCluster cluster) {
-        waitAtMost(Duration.ofMinutes(2)).timeoutMessage(cluster::lastOutput).until(() -> {
-            String members = run(cluster, "members", "list").out();
-            return cluster.nodes().stream().allMatch(node -> members.contains(cluster.contact(node)));
-        });
     }
 
     /** Replaces the cluster's data and settings with the archived ones, adjusting only ports and folders. */

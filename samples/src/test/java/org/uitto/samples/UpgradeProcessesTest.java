@@ -1,13 +1,16 @@
 package org.uitto.samples;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,6 +83,42 @@ class UpgradeProcessesTest {
         cluster.stopAndWait(node);
         cluster.runFrom(node, classPath);
         cluster.start(node);
+    }
+
+    @Test
+    void aGroupOnAnOldVersionKeepsOneUpdatedNodeOutAndIsRaisedByAMajority() throws IOException {
+        String pinned = "\nuitto.raft.initial-protocol-version = 5\n";
+        try (LocalCluster cluster = LocalCluster.create(SampleActor.COUNTER)) {
+            for (String node : cluster.nodes()) {
+                cluster.runFrom(node, released);
+                Files.writeString(cluster.configOf(node), pinned, StandardOpenOption.APPEND);
+            }
+            cluster.startAll();
+            assertEquals("5", releasedClient(cluster, "counter", "add", "5"));
+            for (String node : cluster.nodes()) {
+                Path file = cluster.configOf(node);
+                Files.writeString(file, Files.readString(file).replace(pinned, ""));
+            }
+
+            runFrom(cluster, "a", LocalCluster.OWN_CLASS_PATH);
+            CommandRun refused =
+                    runUntil(cluster, run -> (run.out() + run.err()).contains("is on protocol version 5 ("), "status");
+            assertEquals(1, refused.exitCode());
+            assertEquals("10", releasedClient(cluster, "counter", "add", "5"));
+
+            runFrom(cluster, "a", released);
+            awaitHealthy(cluster);
+
+            runFrom(cluster, "a", LocalCluster.OWN_CLASS_PATH);
+            runFrom(cluster, "b", LocalCluster.OWN_CLASS_PATH);
+            runUntil(cluster, run -> run.out().strip().equals("10"), "counter", "get");
+            awaitHealthy(cluster);
+            assertFalse(run(cluster, "status", "--json").out().contains("\"agreed_version\":5"));
+
+            cluster.kill("a"); // The next write needs c, which runs the last release.
+            runUntil(cluster, run -> run.out().strip().equals("10"), "counter", "get");
+            assertEquals("15", releasedClient(cluster, "counter", "add", "5"));
+        }
     }
 
     @Test

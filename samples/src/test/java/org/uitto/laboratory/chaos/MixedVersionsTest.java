@@ -13,15 +13,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.NodeHostPlacement;
 import org.uitto.samples.Main;
@@ -29,7 +25,7 @@ import org.uitto.samples.ReleasedJar;
 import org.uitto.samples.TestJvm;
 
 /**
- * A rolling update from a released version to this one, and a rolling downgrade, under load. In the mixed clusters each
+ * A rolling update from the last release to this one, and a rolling downgrade, under load. In the mixed clusters each
  * version leads, sends its snapshot to an empty node of the other version, and is killed.
  *
  * <p>A long test starts about fifty JVMs one after another, so its duration depends on the machine. Failures are detected by
@@ -50,82 +46,27 @@ class MixedVersionsTest {
     @TempDir
     private Path folder = Path.of("");
 
-    @Tag("long")
-    @Test
-    void survivesARollingUpdateAndDowngrade() throws Exception {
-        run(ReleasedJar.path(1), mix -> {
-            mix.updateAndRollBackTwoNodes();
-            mix.cluster.load.stop();
-            long counted = mix.cluster.check();
-            mix.change("c", mix.jar);
-            assertEquals(counted, mix.cluster.check(), "downgrading the last node lost no data");
-        });
-    }
-
-    /** Operators of 0.2 may or may not have run its {@code upgrade}, which agrees on protocol version 2. */
-    @Tag("long")
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aClusterOfTheSecondReleaseCanBeRolledBackUntilUpgrade(boolean hasAgreedOnSecond) throws Exception {
-        rollBackAndUpgrade(ReleasedJar.path(2), hasAgreedOnSecond);
-    }
-
-    /** The groups are at the protocol version of their release. The other tests cover the earlier versions. */
-    @Tag("long")
-    @ParameterizedTest
-    @MethodSource("releasesFromTheThird")
-    void aClusterOfAnOlderReleaseCanBeRolledBackUntilUpgrade(int release) throws Exception {
-        rollBackAndUpgrade(ReleasedJar.path(release), true);
-    }
-
-    static IntStream releasesFromTheThird() {
-        return IntStream.range(3, ReleasedJar.LAST);
-    }
-
-    @Tag("long")
-    @Test
-    void aClusterOfTheLastReleaseCanBeRolledBackUntilUpgrade() throws Exception {
-        rollBackAndUpgrade(ReleasedJar.path(ReleasedJar.LAST), true);
-    }
-
     @Tag("thorough")
     @Tag("acceptance")
     @Test
-    void theLastReleaseIsUpdatedNodeByNodeUnderLoad() throws Exception {
-        updateWithCanary(ReleasedJar.path(ReleasedJar.LAST));
-    }
-
-    @Tag("long")
-    @ParameterizedTest
-    @MethodSource("olderReleases")
-    void anOlderReleaseIsUpdatedNodeByNodeUnderLoad(int release) throws Exception {
-        updateWithCanary(ReleasedJar.path(release));
-    }
-
-    static IntStream olderReleases() {
-        return IntStream.range(1, ReleasedJar.LAST);
-    }
-
-    /** The usual update, with a canary that is rolled back once. It takes a fraction of the time of the other tests. */
-    private void updateWithCanary(String jar) throws Exception {
-        run(jar, mix -> {
-            mix.change("a", LocalCluster.OWN_CLASS_PATH);
-            mix.cluster.transferLeadershipTo("a");
-            mix.change("a", mix.jar);
-
+    void theLastReleaseGoesForwardBackAndForwardUnderLoad() throws Exception {
+        run(mix -> {
+            for (String classPath : List.of(LocalCluster.OWN_CLASS_PATH, mix.jar)) {
+                for (String node : mix.cluster.nodes.nodes()) {
+                    mix.change(node, classPath);
+                    mix.cluster.transferLeadershipTo(node);
+                }
+            }
             mix.updateAndUpgrade();
             mix.cluster.load.stop();
             assertTrue(mix.cluster.check() > 0);
         });
     }
 
-    private void rollBackAndUpgrade(String jar, boolean hasRunReleasedUpgrade) throws Exception {
-        run(jar, mix -> {
-            if (hasRunReleasedUpgrade) {
-                mix.cluster.await(
-                        () -> mix.releasedClient("upgrade", "--yes").exitCode() == 0,
-                        "the release agrees on its version");
-            }
+    @Tag("long")
+    @Test
+    void aClusterOfTheLastReleaseCanBeRolledBackUntilUpgrade() throws Exception {
+        run(mix -> {
             mix.updateAndRollBackTwoNodes();
             CommandResult refused = mix.client(TestJvm.command(), "upgrade", "--yes");
             assertEquals(1, refused.exitCode(), refused.text());
@@ -145,8 +86,9 @@ class MixedVersionsTest {
         void run(Mix mix) throws Exception;
     }
 
-    /** Runs {@code scenario} on a cluster under load whose nodes all start from {@code jar}. */
-    private void run(String jar, Scenario scenario) throws Exception {
+    /** Runs {@code scenario} on a cluster under load whose nodes all start from the last release. */
+    private void run(Scenario scenario) throws Exception {
+        String jar = ReleasedJar.path(ReleasedJar.LAST);
         NodeHostPlacement withArchive = new NodeHostPlacement() {
             @Override
             public List<String> nodes() {

@@ -58,6 +58,7 @@ class UpgradeProcessesTest {
                 Path.of(System.getProperty("java.home", ""), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 TestJvm.ALLOW_UNSAFE,
+                "-Dpekko.loglevel=ERROR", // The settings of this version leave its warnings on standard output.
                 "-jar",
                 released));
         line.addAll(List.of(command));

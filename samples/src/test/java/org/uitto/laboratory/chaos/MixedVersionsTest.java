@@ -236,6 +236,8 @@ class MixedVersionsTest {
                             "-XX:+UseSerialGC",
                             "-XX:TieredStopAtLevel=1",
                             "-Xlog:disable",
+                            TestJvm.ALLOW_UNSAFE,
+                            "-Dpekko.loglevel=ERROR",
                             (Files.exists(archive()) ? "-XX:SharedArchiveFile=" : "-XX:ArchiveClassesAtExit=")
                                     + archive(),
                             "-cp",

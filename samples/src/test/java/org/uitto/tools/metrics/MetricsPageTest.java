@@ -189,6 +189,11 @@ class MetricsPageTest {
         }
 
         TransactionCounters.of(NODES.getFirst()).ofProcedure("AddPet").calls().increment();
+        TransactionCounters.of(NODES.getFirst())
+                .liveQueries
+                .ofProcedure("PetsOf")
+                .runs()
+                .increment();
         await("all of " + documented.keySet()).until(() -> served().keySet().containsAll(documented.keySet()));
 
         assertEquals(documented, served());

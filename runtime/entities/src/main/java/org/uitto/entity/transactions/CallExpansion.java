@@ -78,6 +78,10 @@ final class CallExpansion {
         return expansion;
     }
 
+    boolean usesTime() {
+        return writes.calls.usesTime();
+    }
+
     private IllegalStateException outOfTime() {
         return new IllegalStateException(
                 "The procedure " + call.name() + " had no effect, because it has used more than "

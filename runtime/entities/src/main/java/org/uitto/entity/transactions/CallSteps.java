@@ -41,6 +41,8 @@ final class CallSteps {
     /** Null unless the attempt is that of a scheduled call. */
     private @Nullable Running running;
 
+    private volatile boolean usesTime;
+
     CallSteps(TransactionClient client) {
         this.client = client;
     }
@@ -60,7 +62,13 @@ final class CallSteps {
         return byName.size() - (running == null ? 0 : 1);
     }
 
+    /** Returns whether the attempt has called {@link #now}, so that its result can change without a write. */
+    boolean usesTime() {
+        return usesTime;
+    }
+
     Instant now() {
+        usesTime = true;
         return Instant.ofEpochMilli(
                 running == null ? ScheduleClock.of(client.node.system()).millis() : running.clock.getAsLong());
     }

@@ -57,6 +57,9 @@ final class LiveQuery {
     boolean isSlow;
     boolean needsReplica;
 
+    /** Whether its result can change without a notice, so that it is read again at each tick. */
+    boolean isPolled;
+
     /** The log whose {@link #session} has the read set of the result; null if no replica has. */
     @Nullable
     WatchedLog log;

@@ -259,6 +259,9 @@ final class ProcedureCaller<R> implements TransactionSender.RequestFactory {
                 result.complete(TransactionKey.resultOf(encoded, reply, client.results));
             } else if (live.accept(encoded, reply)) {
                 result.complete(null);
+            } else if (deadline.isExpired()) {
+                result.completeExceptionally(new ReplicationException.NotLeader("The live query " + procedure.getName()
+                        + " has timed out, because erasures or snapshots have ended its runs."));
             } else {
                 send();
             }

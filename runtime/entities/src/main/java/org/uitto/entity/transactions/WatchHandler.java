@@ -124,10 +124,9 @@ final class WatchHandler {
     private TransactionOutcome runHere(WatchRequest request, ProcedureCall.Source source) {
         long startNanos = platform.nanoTime();
         Map<String, ReadSet> byType = new LinkedHashMap<>();
-        TransactionOutcome outcome = new CallExpansion(client, request.call(), TransactionKey.NONE, source)
-                .run(reads -> new RecordedReads(reads, byType))
-                .reply()
-                .apply(new Done(List.of()));
+        CallExpansion expansion = new CallExpansion(client, request.call(), TransactionKey.NONE, source);
+        TransactionOutcome outcome =
+                expansion.run(reads -> new RecordedReads(reads, byType)).reply().apply(new Done(List.of()));
         if (!(outcome instanceof Done done)) {
             return outcome;
         }
@@ -142,15 +141,17 @@ final class WatchHandler {
         List<Dependency> dependencies = new ArrayList<>();
         tables.forEach((reads, table) ->
                 dependencies.add(new Dependency(reads, ReadSets.of(table).newCursor())));
-        TransactionOutcome reply = register(request, done, dependencies, platform.nanoTime() - startNanos);
+        TransactionOutcome reply =
+                register(request, done, dependencies, platform.nanoTime() - startNanos, expansion.usesTime());
         dependencies.forEach(each -> each.cursor().close());
         return reply;
     }
 
-    private TransactionOutcome register(WatchRequest request, Done done, List<Dependency> dependencies, long nanos) {
+    private TransactionOutcome register(
+            WatchRequest request, Done done, List<Dependency> dependencies, long nanos, boolean usesTime) {
         long session =
                 WatchSessions.of(replica).register(request.caller(), request.query(), request.read(), dependencies);
-        return new Done(List.of(new WatchMessage.Receipt(replica.log, session, nanos)), done.bytes());
+        return new Done(List.of(new WatchMessage.Receipt(replica.log, session, nanos, usesTime)), done.bytes());
     }
 
     /** Starts the procedure on another thread, and returns the promise of its reply. */
@@ -240,7 +241,7 @@ final class WatchHandler {
         WatchRun run = job.run;
         TransactionOutcome outcome = run.result();
         if (outcome instanceof Done done && done.values().isEmpty()) {
-            outcome = register(run.request, done, run.dependencies(), run.nanos);
+            outcome = register(run.request, done, run.dependencies(), run.nanos, run.usesTime);
             if (!job.reply.isDone() && !client.fitsIntoHalfOfReply(done.bytes())) {
                 job.replyWithScanner();
             }

@@ -42,6 +42,8 @@ final class WatchRun {
     /** How long the procedure has run. */
     long nanos;
 
+    boolean usesTime;
+
     private final TransactionClient client;
     private final Map<String, Input> inputs;
     private final Map<String, ReadSet> byType = new LinkedHashMap<>(4);
@@ -62,9 +64,6 @@ final class WatchRun {
         long startNanos = platform.nanoTime();
         try {
             result = attempt(results);
-            if (streams) {
-                result = attempt(results);
-            }
         } catch (NotSerializableException e) {
             result = new TransactionOutcome.Fallback(String.valueOf(e.getMessage()));
         } catch (Throwable thrown) {
@@ -89,20 +88,29 @@ final class WatchRun {
         Reads reads = streams ? held : new LimitedReads(held, run);
         TransactionOutcome own =
                 HeldCall.outcomeOf(client, client.procedures.read(request.call().procedure()), writes, reads, results);
-        if (run.cause() instanceof ProcedureRun.NeedsType(String type)) {
-            return new TransactionOutcome.NeedsType(type);
-        } else if (run.cause() instanceof ProcedureRun.NeedsHeldState) {
-            streams = true;
-        } else if (inputs.values().stream().anyMatch(input -> input.entities.isReleased())) {
+        usesTime = writes.calls.usesTime();
+        if (inputs.values().stream().anyMatch(input -> input.entities.isReleased())) {
             return WatchHandler.refusal(Refusal.RELEASED); // Its result may have an erased entity.
-        } else if (run.cause() instanceof ProcedureRun.Failed(RejectionException failure) && streams) {
-            return CallExpansion.thrown(failureOfStream(failure.rejection()));
-        } else if (needsReplica || run.cause() != null) {
-            return WatchHandler.refusal(needsReplica ? Refusal.NEEDS_REPLICA : Refusal.HELD_READ_FAILED);
-        } else if (own instanceof TransactionOutcome.Done done && !streams) {
-            var _ = client.sendable(done.bytes());
+        } else if (needsReplica) {
+            return WatchHandler.refusal(Refusal.NEEDS_REPLICA);
         }
-        return own;
+        return switch (run.cause()) {
+            case null -> {
+                if (own instanceof TransactionOutcome.Done done && !streams) {
+                    var _ = client.sendable(done.bytes());
+                }
+                yield own;
+            }
+            case ProcedureRun.NeedsType(String type) -> new TransactionOutcome.NeedsType(type);
+            case ProcedureRun.NeedsHeldState _ -> {
+                streams = true;
+                yield attempt(results);
+            }
+            case ProcedureRun.Failed(RejectionException failure)
+            when streams -> CallExpansion.thrown(failureOfStream(failure.rejection()));
+            case ProcedureRun.Failed _, ProcedureRun.NeedsCaller _, ProcedureRun.Waits _, ProcedureRun.OutOfTime _ ->
+                WatchHandler.refusal(Refusal.HELD_READ_FAILED);
+        };
     }
 
     /** A procedure that streams cannot run on the replica's thread, and so fails as in a read. */

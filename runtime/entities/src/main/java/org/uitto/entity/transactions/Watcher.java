@@ -278,6 +278,7 @@ final class Watcher {
         }
         long runNanos = receipt == null ? 0 : receipt.runNanos();
         query.session = receipt == null ? 0 : receipt.session();
+        query.isPolled = receipt == null || receipt.usesTime();
         query.needsReplica = read.needsReplica;
         query.isSlow = runNanos > WatchHandler.MAX_FAST_TIME.toNanos();
         query.counts.nanos().add(runNanos);
@@ -336,7 +337,7 @@ final class Watcher {
         counters.queueAgeNanos.set(Math.max(ageOf(fast, nowNanos), ageOf(slow, nowNanos)));
         askedTypes.clear();
         notices.tick();
-        outdateAll(query -> query.log == null && !query.isBusy);
+        outdateAll(query -> query.isPolled && !query.isBusy);
         logs.values().removeIf(WatchedLog::isUnused);
         logs.values().stream().filter(log -> !log.isChecking).forEach(this::check);
         isTicking = !byId.isEmpty() || !logs.isEmpty();

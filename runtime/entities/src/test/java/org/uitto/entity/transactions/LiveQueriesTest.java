@@ -9,6 +9,7 @@ import static org.uitto.entity.transactions.TransactionCluster.failureOf;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.uitto.entity.transactions.Clinic.Pet;
 import org.uitto.internal.testing.Waiting;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.memory.HeapMonitor;
+import org.uitto.replicated.internal.part.TransactionCounters;
 
 /** Live queries on real nodes. */
 class LiveQueriesTest {
@@ -123,6 +126,54 @@ class LiveQueriesTest {
 
             assertInstanceOf(ReplicationException.NotLeader.class, failure);
             Waiting.waitAtMost(TIMEOUT).until(() -> ENDLESS_RUNS.get() == 0);
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void continuesWhileItsReplicaLacksTheProcedureAndAfterItsUpdate() {
+        String id = "uitto.kryo.registrations.\"" + PetsOf.class.getName() + "\" = ";
+        try (var cluster = new TransactionCluster(id + 7_001, "a")) {
+            cluster.nodes.stop("a");
+            cluster.start("a", id + 7_002);
+            var counts = TransactionCounters.of(cluster.client).ofProcedure(PetsOf.class.getName());
+            Pet rex = new Pet("anna", "Rex");
+            List<List<Pet>> results = watch(cluster.client, new PetsOf("anna"));
+            cluster.records(Pet.KEY).create("rex", rex);
+            awaitLast(List.of(rex), results);
+            assertTrue(counts.fallbacks().sum() > 1);
+
+            cluster.nodes.stop("a");
+            cluster.start("a", "");
+            Pet tom = new Pet("anna", "Tom");
+            cluster.records(Pet.KEY).create("tom", tom);
+            awaitLast(List.of(rex, tom), results);
+            var live = TransactionCounters.of(cluster.client).liveQueries.ofProcedure(PetsOf.class.getName());
+            Waiting.waitAtMost(TIMEOUT).until(() -> live.nanos().sum() > 0);
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void aFullHeapRefusesOnlyNewQueries() {
+        try (var cluster = new TransactionCluster("uitto.memory.limit = 70%", "a")) {
+            cluster.records(Pet.KEY).create("rex", new Pet("anna", "Rex"));
+            List<List<Pet>> results = watch(cluster.client, new PetsOf("anna"));
+            HeapMonitor heap = HeapMonitor.get(cluster.nodes.system("a"));
+            var live = TransactionCounters.of(cluster.client).liveQueries.ofProcedure(PetsOf.class.getName());
+            Waiting.waitAtMost(TIMEOUT).until(() -> live.nanos().sum() > 0);
+            heap.reserve(1, (long) heap.limitBytes());
+            List<byte[]> ballast = new ArrayList<>(); // The monitor takes a small excess for garbage.
+            Waiting.waitAtMost(TIMEOUT).pollInterval(Duration.ofMillis(100)).until(() -> {
+                ballast.add(new byte[ballast.size() < 20 ? 32 << 20 : 0]);
+                return heap.isFull();
+            });
+
+            assertInstanceOf(
+                    ReplicationException.Overloaded.class,
+                    failureOf(cluster.transactions.watch(new PetsOf("ben")).runWith(Sink.head(), cluster.client)));
+            cluster.records(Pet.KEY).delete("rex");
+            awaitLast(List.of(), results);
         }
     }
 

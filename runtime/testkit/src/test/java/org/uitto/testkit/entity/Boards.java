@@ -1,9 +1,10 @@
 package org.uitto.testkit.entity;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.entity.Entity;
@@ -21,6 +22,7 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.Timers;
+import org.uitto.testkit.SeededRandom;
 
 /** Types with and without views, and a live query for each kind of read. */
 final class Boards {
@@ -135,6 +137,18 @@ final class Boards {
         }
     }
 
+    /** Skips a step depending on the results so far, so that its read set changes with the data. */
+    record Program(List<Query> steps) implements Procedure<String> {
+        @Override
+        public String run(Transaction tx) {
+            String result = "";
+            for (Query step : steps) {
+                result += result.hashCode() % 3 == 1 ? "skipped" : step.run(tx);
+            }
+            return result;
+        }
+    }
+
     /** Returns two versions that each {@link Bump} raises together. */
     record Versions() implements Procedure<List<Integer>> {
         @Override
@@ -203,9 +217,21 @@ final class Boards {
                 Entity.of(COUNTER, _ -> new Counter()));
     }
 
-    static List<Query> queries() {
-        return Stream.of(Kind.values())
-                .flatMap(kind -> IntStream.range(0, 2).mapToObj(number -> new Query(kind, number)))
-                .toList();
+    /** Returns a query of each kind, and random programs of them. */
+    static List<Procedure<String>> procedures(SeededRandom random) {
+        List<Procedure<String>> all = new ArrayList<>();
+        Stream.of(Kind.values()).forEach(kind -> all.add(new Query(kind, 0)));
+        for (int i = 0; i < 12; i++) {
+            // A procedure that streams cannot use a handler.
+            var excluded = i % 2 == 0 ? Set.of(Kind.STREAM, Kind.STREAM_ROWS) : Set.of(Kind.FIND, Kind.READ);
+            List<Kind> kinds = Stream.of(Kind.values())
+                    .filter(kind -> !excluded.contains(kind))
+                    .toList();
+            all.add(new Program(Stream.generate(() ->
+                            new Query(kinds.get((int) random.between(0, kinds.size() - 1)), (int) random.between(0, 2)))
+                    .limit(3)
+                    .toList()));
+        }
+        return all;
     }
 }

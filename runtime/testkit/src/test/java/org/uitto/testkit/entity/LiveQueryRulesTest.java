@@ -9,6 +9,7 @@ import static org.uitto.testkit.entity.Boards.LABEL;
 
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -46,6 +47,14 @@ class LiveQueryRulesTest {
         @Override
         public Integer run(Transaction tx) {
             return tx.get(LABEL, id).map(Label::version).orElse(0);
+        }
+    }
+
+    record IsLate(Instant deadline, boolean usesHandler) implements Procedure<Boolean> {
+        @Override
+        public Boolean run(Transaction tx) {
+            var _ = new Query(usesHandler ? Kind.READ : Kind.GET, 0).run(tx);
+            return tx.now().isAfter(deadline);
         }
     }
 
@@ -135,6 +144,18 @@ class LiveQueryRulesTest {
             run.call(new PutLabel("a", new Label(1, "Urgent")));
             run.settle();
             assertEquals(List.of(0, 1), versions);
+        });
+    }
+
+    @Test
+    void followsTheClockOfItsTransaction() {
+        check("", run -> {
+            Instant deadline = run.transactions().run(Transaction::now).plusSeconds(4);
+            List<Boolean> held = run.watch(new IsLate(deadline, false));
+            List<Boolean> onReplica = run.watch(new IsLate(deadline, true));
+            run.runFor(Duration.ofSeconds(6));
+            assertEquals(List.of(false, true), held);
+            assertEquals(List.of(false, true), onReplica);
         });
     }
 

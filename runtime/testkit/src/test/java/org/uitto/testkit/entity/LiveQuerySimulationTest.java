@@ -29,9 +29,12 @@ import org.uitto.entity.ImportAnswer;
 import org.uitto.entity.OldEvent;
 import org.uitto.entity.SimulatedEntityType;
 import org.uitto.entity.internal.live.WatchMessage;
+import org.uitto.entity.transactions.Procedure;
 import org.uitto.internal.testing.Seeds;
 import org.uitto.log.GroupId;
+import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.testkit.Faults;
 import org.uitto.testkit.entity.Boards.Card;
 import org.uitto.testkit.entity.Boards.Kind;
@@ -47,10 +50,10 @@ class LiveQuerySimulationTest {
     /** The streams of one run. */
     private static final class Streams {
         final EntityRun run;
-        final Map<Query, List<String>> results = new LinkedHashMap<>();
+        final Map<Procedure<String>, List<String>> results = new LinkedHashMap<>();
         final List<List<Integer>> versions;
 
-        Streams(EntityRun run, List<Query> queries) {
+        Streams(EntityRun run, List<? extends Procedure<String>> queries) {
             this.run = run;
             queries.forEach(query -> results.put(query, run.watch(query)));
             versions = run.watch(new Boards.Versions());
@@ -117,7 +120,7 @@ class LiveQuerySimulationTest {
     @Tag(Seeds.TAG)
     void eachWriteReachesTheStreamsThatItChanges(String store) {
         kit("uitto.entities.store = " + store).seeds(1, Seeds.count(1, 3)).check(run -> {
-            Streams streams = new Streams(run, Boards.queries());
+            Streams streams = new Streams(run, Boards.procedures(run.random()));
             for (int round = 0; round < 30; round++) {
                 for (long count = run.random().between(1, 3); count > 0; count--) {
                     writeAtRandom(run);
@@ -137,7 +140,7 @@ class LiveQuerySimulationTest {
                 .faults(Faults.random())
                 .seeds(1, Seeds.count(1, 8))
                 .check(run -> {
-                    Streams streams = new Streams(run, Boards.queries());
+                    Streams streams = new Streams(run, Boards.procedures(run.random()));
                     for (int i = 0; i < 80; i++) {
                         writeAtRandom(run);
                         run.runFor(Duration.ofMillis(run.random().between(0, 400)));
@@ -266,6 +269,28 @@ class LiveQuerySimulationTest {
                 cluster.restart(watchedReplica(streams));
                 run.call(new Boards.PutCard("id0", new Card(0, 0, "second")));
             });
+        });
+    }
+
+    @Test
+    @Tag("thorough")
+    void sendsOnlyOrdinaryReadsUntilTheUpgrade() {
+        check("uitto.raft.initial-protocol-version = 8", List.of(Kind.GET), streams -> {
+            EntityRun run = streams.run;
+            List<Object> notices = new ArrayList<>();
+            run.cluster().dropIf((_, message) -> isNotice(message) && !notices.add(message));
+            streams.assertFollows(Kind.GET, () -> run.call(new Boards.PutCard("id0", new Card(0, 0, "first"))));
+            assertEquals(List.of(), notices);
+
+            var _ = run.await(run.cluster()
+                    .startOperator(run.cluster().nodes())
+                    .raft()
+                    .operations()
+                    .changeMembers(LOG.value(), MembershipChange.NONE.agreeingOn(ProtocolVersion.NINTH), TIMEOUT));
+            run.runFor(Duration.ofSeconds(3));
+
+            streams.assertFollows(Kind.GET, () -> run.call(new Boards.PutCard("id0", new Card(0, 0, "second"))));
+            assertEquals(1, notices.size());
         });
     }
 

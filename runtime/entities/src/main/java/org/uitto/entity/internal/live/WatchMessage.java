@@ -24,8 +24,9 @@ public sealed interface WatchMessage extends KryoSerializable {
      * Accompanies a result. The session has its read set, or sends a notice.
      *
      * @param runNanos how long the procedure has run
+     * @param usesTime whether it has read the clock, whose changes cause no notice
      */
-    record Receipt(String log, long session, long runNanos) implements WatchMessage {}
+    record Receipt(String log, long session, long runNanos, boolean usesTime) implements WatchMessage {}
 
     /** Replaces a result. */
     enum Refusal implements WatchMessage {

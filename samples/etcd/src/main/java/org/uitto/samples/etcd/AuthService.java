@@ -46,13 +46,11 @@ final class AuthService implements BindableService {
     private final EtcdNode node;
     private final Tokens tokens;
     private final Passwords passwords;
-    private final boolean upgradesOnDemand;
 
     AuthService(EtcdNode node, Tokens tokens, AuthSettings settings) {
         this.node = node;
         this.tokens = tokens;
         this.passwords = new Passwords(settings.bcryptCost());
-        this.upgradesOnDemand = settings.upgradesOnDemand();
     }
 
     @Override
@@ -196,17 +194,7 @@ final class AuthService implements BindableService {
 
     /** Executes a change, and returns the store's revision. */
     private CompletionStage<Long> execute(Credentials caller, AuthChange change) {
-        return node.readLinearizable()
-                .thenCompose(state -> node.isUpgraded().thenCompose(isUpgraded -> {
-                    if (isUpgraded) {
-                        return send(caller, change);
-                    } else if (change.applyTo(state.auth()).equals(state.auth())) {
-                        return CompletableFuture.completedStage(state.revision());
-                    } else if (upgradesOnDemand) {
-                        return node.upgrade().thenCompose(_ -> send(caller, change));
-                    }
-                    throw EtcdError.NOT_UPGRADED.refusal();
-                }));
+        return node.readLinearizable().thenCompose(_ -> send(caller, change));
     }
 
     private CompletionStage<Long> send(Credentials caller, AuthChange change) {

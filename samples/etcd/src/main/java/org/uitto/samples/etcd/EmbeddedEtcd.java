@@ -3,10 +3,8 @@ package org.uitto.samples.etcd;
 import com.google.common.base.Throwables;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigValueFactory;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.node.Contact;
@@ -23,9 +21,6 @@ import org.uitto.tools.server.ServingNode;
  */
 public final class EmbeddedEtcd implements AutoCloseable {
     static final String LOOPBACK = ServiceCommand.LOOPBACK;
-
-    /** A setting, and an empty file with which release 0.3 turned it on for a single node's data folder. */
-    private static final String UPGRADE_ON_DEMAND = "upgrade-on-demand";
 
     private final ServingNode node;
 
@@ -45,10 +40,7 @@ public final class EmbeddedEtcd implements AutoCloseable {
 
     /** Returns the settings of a single-node cluster. */
     static Config single(Path data) {
-        Config settings = ServingNode.singleNodeConfig(data, "etcd");
-        return !Files.exists(data.resolve(UPGRADE_ON_DEMAND))
-                ? settings
-                : settings.withValue("uitto-etcd.auth." + UPGRADE_ON_DEMAND, ConfigValueFactory.fromAnyRef(true));
+        return ServingNode.singleNodeConfig(data, "etcd");
     }
 
     private static Path journalOf(Config settings) {

@@ -27,9 +27,6 @@ enum EtcdError {
     TIMEOUT(Status.Code.UNAVAILABLE, "request timed out"),
 
     // etcd has no errors like these.
-    NOT_UPGRADED(
-            Status.Code.FAILED_PRECONDITION,
-            "users and roles need protocol version 3: run \"config/uitto upgrade\", or restart a single node with --upgrade"),
     IMPORT_IN_PROGRESS(Status.Code.UNAVAILABLE, "the import of a snapshot is in progress"),
     STORE_NOT_EMPTY(Status.Code.FAILED_PRECONDITION, "the store is not empty");
 

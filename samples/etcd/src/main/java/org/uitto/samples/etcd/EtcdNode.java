@@ -1,7 +1,6 @@
 package org.uitto.samples.etcd;
 
 import com.ibm.etcd.api.ResponseHeader;
-import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -26,10 +25,7 @@ import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.concurrent.internal.StageFailures;
-import org.uitto.log.MembershipChange;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.Consistency;
-import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.role.GroupStatus;
@@ -145,40 +141,16 @@ final class EtcdNode {
                 .orElseThrow();
     }
 
-    /** Returns whether the group uses protocol version 3, as far as this replica knows. */
-    CompletionStage<Boolean> isUpgraded() {
-        return queryStatus()
-                .thenApply(replica -> replica.group().configuration().version() >= ProtocolVersion.THIRD);
-    }
-
-    /** Regularly replicates which of {@code tokens} this node's clients use, once the group has protocol version 4. */
+    /** Regularly replicates which of {@code tokens} this node's clients use. */
     void reportUses(Tokens tokens, Duration ttl) {
         every(tokens.reportInterval(), () -> {
             List<Long> ids = tokens.takeUnreported();
-            if (!ids.isEmpty()
-                    && group.filter(own -> own.configuration().version() >= ProtocolVersion.FOURTH
-                                    && own.configurationIndex() <= own.commitIndex())
-                            .isPresent()) {
+            if (!ids.isEmpty()) {
                 var use = new RevisionedStore.TokensUsed(ids, System.currentTimeMillis(), ttl.toMillis());
                 // If this fails, the next use of each token is reported.
                 send(RevisionedStore.Done.class, replyTo -> new RevisionedStore.RenewTokens(use, replyTo));
             }
         });
-    }
-
-    /** Makes the group use protocol version 3. Fails unless all members are running and support it. */
-    CompletionStage<MembershipOutcome> upgrade() {
-        return raft.operations()
-                .changeMembers(
-                        RevisionedStore.NAME, MembershipChange.NONE.agreeingOn(ProtocolVersion.THIRD), REQUEST_TIMEOUT)
-                .thenApply(outcome -> {
-                    if (outcome.result() != MembershipOutcome.Result.DONE) {
-                        throw Status.UNAVAILABLE
-                                .withDescription("cannot enable protocol version 3: " + outcome.reason())
-                                .asRuntimeException();
-                    }
-                    return outcome;
-                });
     }
 
     /** Returns the replica's status as of the last query. */

@@ -11,14 +11,12 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.log.Lineage;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
@@ -29,7 +27,6 @@ import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.Timers;
-import org.uitto.replicated.internal.behavior.ProtocolVersionAware;
 import org.uitto.samples.etcd.auth.Access;
 import org.uitto.samples.etcd.auth.AuthChange;
 import org.uitto.samples.etcd.auth.AuthError;
@@ -44,7 +41,7 @@ import org.uitto.samples.etcd.database.ImportBatch;
  * passage of time is replicated as events, see {@link Tick}.
  */
 final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, RevisionedStore.Event, Store>
-        implements MemoryLimitAware, LineageAware, ProtocolVersionAware {
+        implements MemoryLimitAware, LineageAware {
     private static final Logger LOG = LoggerFactory.getLogger(RevisionedStore.class);
 
     /** The name of the actor on every node. */
@@ -180,7 +177,6 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
     private final ReplicaEnvironment environment;
     private final LeaseClock clock;
     private BooleanSupplier isMemoryFull = () -> false;
-    private IntSupplier protocolVersion = () -> ProtocolVersion.FIRST;
 
     /** The lowest revision that may be served. Used by the command handler and the timers only. */
     private long floor;
@@ -203,11 +199,6 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
     public void onLineage(Lineage lineage) {
         floor = PostRestoreRevisionCalculator.of(limits.minRevision(), lineage);
         environment.onFloor().accept(floor);
-    }
-
-    @Override
-    public void useProtocolVersion(IntSupplier agreed) {
-        protocolVersion = agreed;
     }
 
     @Override
@@ -344,7 +335,7 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
         } catch (EtcdError.Refusal refusal) {
             return refuse(replyTo, refusal.error());
         }
-        List<RequestOp> changes = transaction.changes(protocolVersion.getAsInt());
+        List<RequestOp> changes = transaction.changes();
         if (changes.isEmpty()) {
             return Effect().reply(replyTo, reply);
         } else if ((limits.isFull(state) || isMemoryFull.getAsBoolean())
@@ -355,7 +346,7 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
         events.add(new Written(List.copyOf(changes)));
         long compaction = limits.compactionOf(state);
         if (compaction > 0) {
-            if (!state.discardedDeletions().isReplicated() && protocolVersion.getAsInt() >= ProtocolVersion.THIRD) {
+            if (!state.discardedDeletions().isReplicated()) {
                 events.add(new DeletionSummaryStarted());
             }
             events.add(new Compacted(compaction));

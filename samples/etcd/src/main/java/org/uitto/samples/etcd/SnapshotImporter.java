@@ -115,10 +115,6 @@ final class SnapshotImporter {
             LOG.info("The etcd snapshot {} was imported earlier. You can remove --import-snapshot.", path);
             return;
         }
-        if (!retry(node::isUpgraded)) {
-            throw refusal(
-                    "the store has a protocol version below 3. Import into nodes with new data folders, or upgrade it first; see docs/operate/upgrade.md");
-        }
         snapshot.forEachBatch(batch -> {
             if (batch.number() >= progress.batchCount()) {
                 retry(() ->

@@ -17,7 +17,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.uitto.log.ProtocolVersion;
 
 /**
  * Executes one transaction: evaluates all compares, including nested ones, against the initial state, validates the
@@ -60,20 +59,16 @@ final class TxnExecution {
     }
 
     /** Returns the executed puts and deletions, in order and without conditions, for the event. */
-    List<RequestOp> changes(int protocolVersion) {
+    List<RequestOp> changes() {
         return changes.stream()
-                .map(change -> change.getRequestPut().getIgnoreValue()
-                        ? stored(change.getRequestPut(), protocolVersion)
-                        : change)
+                .map(change -> change.getRequestPut().getIgnoreValue() ? stored(change.getRequestPut()) : change)
                 .toList();
     }
 
-    /** From protocol version 4 on, the event of a put with {@code ignore_value} does not repeat the value. */
-    private static RequestOp stored(PutRequest put, int protocolVersion) {
-        PutRequest.Builder change = put.toBuilder();
+    /** The event of a put with {@code ignore_value} does not repeat the value. */
+    private static RequestOp stored(PutRequest put) {
         return RequestOp.newBuilder()
-                .setRequestPut(
-                        protocolVersion >= ProtocolVersion.FOURTH ? change.clearValue() : change.clearIgnoreValue())
+                .setRequestPut(put.toBuilder().clearValue())
                 .build();
     }
 

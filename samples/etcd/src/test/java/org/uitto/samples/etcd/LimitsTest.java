@@ -18,8 +18,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.samples.etcd.RevisionedStore.Command;
 import org.uitto.samples.etcd.RevisionedStore.Event;
 import org.uitto.testkit.ReplicatedBehaviorTestKit;
@@ -180,19 +178,16 @@ class LimitsTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {3, 4})
-    void anIgnoredValueIsLoggedOnlyBeforeProtocolVersion4(int version) {
+    @Test
+    void anIgnoredValueIsNotLogged() {
         Store state = TxnExecution.replay(Store.EMPTY, List.of(put("k", VALUE)));
         TxnExecution transaction = new TxnExecution(state, RequestBudget.onLeader(state));
         transaction.run(
                 put("k", "").getRequestPut().toBuilder().setIgnoreValue(true).build());
 
-        List<RequestOp> changes = transaction.changes(version);
+        List<RequestOp> changes = transaction.changes();
 
-        assertEquals(
-                version < 4 ? VALUE : "",
-                changes.getFirst().getRequestPut().getValue().toStringUtf8());
+        assertEquals("", changes.getFirst().getRequestPut().getValue().toStringUtf8());
         assertEquals(TxnExecution.replay(state, List.of(put("k", VALUE))), TxnExecution.replay(state, changes));
     }
 

@@ -29,7 +29,8 @@ import org.uitto.testkit.ReplicatedBehaviorTestKit;
 class QuietWatchTest {
     private static final Limits LIMITS = new Limits(40, 1 << 20, 1 << 30, 1);
 
-    private final ReplicatedBehaviorTestKit<Command, Event, Store> store = ReplicatedBehaviorTestKit.of(behavior());
+    private final ReplicatedBehaviorTestKit<Command, Event, Store> store =
+            ReplicatedBehaviorTestKit.of(new RevisionedStore(LIMITS, _ -> {}));
     private Store state = store.emptyState();
 
     private void write(RequestOp... ops) {
@@ -148,11 +149,5 @@ class QuietWatchTest {
         } finally {
             system.terminate();
         }
-    }
-
-    private RevisionedStore behavior() {
-        RevisionedStore behavior = new RevisionedStore(LIMITS, _ -> {});
-        behavior.useProtocolVersion(() -> 3);
-        return behavior;
     }
 }

@@ -10,9 +10,8 @@ import org.uitto.tools.server.ServiceSettings;
  * @param tokenTtl the time after which an unused token expires
  * @param bcryptCost the cost of new password hashes
  * @param usesCertificateNames whether the common name of a client certificate identifies a user
- * @param upgradesOnDemand whether the first user or role enables protocol version 3
  */
-public record AuthSettings(Duration tokenTtl, int bcryptCost, boolean usesCertificateNames, boolean upgradesOnDemand) {
+public record AuthSettings(Duration tokenTtl, int bcryptCost, boolean usesCertificateNames) {
     /**
      * Reads the settings.
      *
@@ -28,10 +27,6 @@ public record AuthSettings(Duration tokenTtl, int bcryptCost, boolean usesCertif
                     + all.path("auth.client-cert-auth") + ") needs the CA of the clients. Set --trusted-ca-file or "
                     + all.path("tls.trusted-ca-file") + ".");
         }
-        return new AuthSettings(
-                tokenTtl,
-                (int) all.number("auth.bcrypt-cost", 4, 31),
-                usesCertificateNames,
-                all.settings().getBoolean(all.path("auth.upgrade-on-demand")));
+        return new AuthSettings(tokenTtl, (int) all.number("auth.bcrypt-cost", 4, 31), usesCertificateNames);
     }
 }

@@ -12,9 +12,6 @@ import org.uitto.samples.redis.types.Keyspace;
 public final class DatabaseCommands {
     public static final String SELECT = "select";
 
-    /** The name of the feature in the error of a store that is not yet upgraded. */
-    public static final String FEATURE = "Databases other than 0";
-
     private DatabaseCommands() {}
 
     static void addTo(CommandTable all) {
@@ -57,8 +54,8 @@ public final class DatabaseCommands {
         int number = parse(call.arg(index));
         if (number != 0 && call.context().environment().isSharded()) {
             throw new RedisError("ERR " + call.name().toUpperCase(Locale.ROOT) + " is not allowed in cluster mode");
-        } else if (number != 0 && !call.context().isVersion3()) {
-            throw RedisError.needsUpgrade(FEATURE);
+        } else if (number != 0) {
+            call.context().useVersion3();
         }
         return number;
     }

@@ -10,7 +10,7 @@ import org.uitto.samples.redis.types.Keyspace;
 public interface Environment {
     Environment DEFAULT = new Environment() {};
 
-    /** Returns whether the group has agreed on protocol version 3. */
+    /** Returns false for the replay of an event that does not rely on protocol version 3. */
     default boolean isVersion3() {
         return true;
     }

@@ -235,13 +235,18 @@ public final class ExecutionContext {
         return environment.isFull(state);
     }
 
-    /** Returns whether the group has agreed on protocol version 3. A replay gets the same result as the leader. */
+    /** Records that a command needs protocol version 3, without which Uitto 0.8 refuses to replay it. */
+    public void useVersion3() {
+        hasUsedVersion3 = true;
+    }
+
+    /** Returns false only in the replay of a command from before protocol version 3. A replay gets the same result as the leader. */
     public boolean isVersion3() {
         hasUsedVersion3 = hasUsedVersion3 || environment.isVersion3();
         return hasUsedVersion3;
     }
 
-    /** Returns whether a command was told that the group has agreed on version 3, which the event must record. */
+    /** Returns whether a command has relied on version 3, which the event must record. */
     public boolean hasUsedVersion3() {
         return hasUsedVersion3;
     }

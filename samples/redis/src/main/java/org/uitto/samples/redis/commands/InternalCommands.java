@@ -167,9 +167,8 @@ public final class InternalCommands {
     private static void setNotifications(CommandInvocation call, long flags) {
         if (flags == call.setting(ReplicatedConfig.NOTIFY_KEYSPACE_EVENTS)) {
             return;
-        } else if (!call.context().isVersion3()) {
-            throw RedisError.needsUpgrade("Keyspace notifications");
         }
+        call.context().useVersion3();
         call.set(ReplicatedConfig.NOTIFY_KEYSPACE_EVENTS, flags);
     }
 }

@@ -35,13 +35,6 @@ public final class RedisError extends RuntimeException {
         return new RedisError("OOM command not allowed when used memory > 'maxmemory'.");
     }
 
-    /** Returns the error for a feature whose stored format nodes of release 0.2 cannot read. */
-    public static RedisError needsUpgrade(String feature) {
-        return new RedisError(
-                "ERR " + feature + " need protocol version 3, and this store was created by an earlier release."
-                        + " Update all nodes and run 'uitto upgrade', or start a single node with --upgrade.");
-    }
-
     public Reply reply() {
         return new Reply.Error(String.valueOf(getMessage()));
     }

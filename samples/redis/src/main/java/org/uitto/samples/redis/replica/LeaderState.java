@@ -34,16 +34,14 @@ final class LeaderState implements Environment {
 
     private final SubscriptionRegistry subscriptions = new SubscriptionRegistry();
     private final ReplicaSetup setup;
-    private final BooleanSupplier isVersion3;
 
     /** The state that the latest event was based on, and the requests that it would serve. */
     private @Nullable Keyspace lastEventBase;
 
     private Set<Long> servedByLastEvent = Set.of();
 
-    LeaderState(ReplicaSetup setup, BooleanSupplier isVersion3) {
+    LeaderState(ReplicaSetup setup) {
         this.setup = setup;
-        this.isVersion3 = isVersion3;
     }
 
     /** Prepares for a batch on {@code state}. If the latest event was rejected as too large, it served no request. */
@@ -86,11 +84,6 @@ final class LeaderState implements Environment {
         lastEventBase = null;
         listener.leadershipLost(term, waiting, List.copyOf(uncommitted));
         uncommitted.clear();
-    }
-
-    @Override
-    public boolean isVersion3() {
-        return isVersion3.getAsBoolean();
     }
 
     @Override

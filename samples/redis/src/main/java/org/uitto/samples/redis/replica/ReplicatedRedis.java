@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.log.Lineage;
@@ -19,7 +18,6 @@ import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.Timers;
-import org.uitto.replicated.internal.behavior.ProtocolVersionAware;
 import org.uitto.samples.redis.commands.ExecutionContext;
 import org.uitto.samples.redis.commands.InternalCommands;
 import org.uitto.samples.redis.protocol.Reply;
@@ -30,18 +28,12 @@ import org.uitto.samples.redis.types.Keyspace;
  * clients. The leader queues the blocked clients of its own node, as with {@code BLPOP}; serving one is an ordinary event.
  */
 public final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Task, CommandsExecuted, Keyspace>
-        implements LineageAware, MemoryLimitAware, ProtocolVersionAware {
+        implements LineageAware, MemoryLimitAware {
     /** The name of the actor on every node; with several groups, the name of the first. */
     public static final String NAME = "redis";
 
     /** The resolution of removing expired keys. They are invisible in the meantime. */
     private static final long EXPIRY_STEP_MILLIS = 100;
-
-    /** The protocol version that numbered databases and keyspace notifications need. */
-    private static final int VERSION_3 = 3;
-
-    /** The protocol version from which all nodes accept results for only a part of a batch. */
-    private static final int VERSION_4 = 4;
 
     /** The commands of this actor. */
     public sealed interface Task extends KryoSerializable {}
@@ -86,28 +78,17 @@ public final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Ta
     private final ReplicaSetup setup;
     private final Listener listener;
     private final LeaderState leader;
-    private volatile IntSupplier protocolVersion = () -> VERSION_3;
     private boolean isRecovered;
 
     public ReplicatedRedis(ReplicaSetup setup, Listener listener) {
         this.setup = setup;
         this.listener = listener;
-        this.leader = new LeaderState(setup, this::isVersion3);
-    }
-
-    @Override
-    public void useProtocolVersion(IntSupplier agreed) {
-        protocolVersion = agreed;
+        this.leader = new LeaderState(setup);
     }
 
     @Override
     public void useMemoryLimit(BooleanSupplier isReached) {
         leader.isMemoryFull = isReached;
-    }
-
-    /** Returns whether this node knows that the group has agreed on protocol version 3. Thread-safe. */
-    public boolean isVersion3() {
-        return protocolVersion.getAsInt() >= VERSION_3;
     }
 
     @Override
@@ -178,7 +159,7 @@ public final class ReplicatedRedis extends ReplicatedBehavior<ReplicatedRedis.Ta
                 leader.onEvent(state, batch.served().keySet());
                 throw new IllegalStateException("The results of a batch from node " + execute.node
                         + " are too large. That node retries its requests one by one.");
-            } else if (batch.isFilledByScripts() && (isLocal || protocolVersion.getAsInt() >= VERSION_4)) {
+            } else if (batch.isFilledByScripts()) {
                 break;
             }
         }

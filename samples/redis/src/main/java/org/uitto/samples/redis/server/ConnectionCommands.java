@@ -4,15 +4,12 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.uitto.samples.redis.commands.Command;
 import org.uitto.samples.redis.commands.DatabaseCommands;
 import org.uitto.samples.redis.protocol.Bytes;
-import org.uitto.samples.redis.protocol.EncodedReplies;
 import org.uitto.samples.redis.protocol.Numbers;
 import org.uitto.samples.redis.protocol.RedisError;
 import org.uitto.samples.redis.protocol.Reply;
-import org.uitto.samples.redis.replica.Request;
 
 /** The connection commands, except those of {@link ClientCommands}. */
 final class ConnectionCommands {
@@ -51,27 +48,13 @@ final class ConnectionCommands {
         all.add("asking", 1, "fast", (_, _) -> Reply.OK);
     }
 
-    private @Nullable Reply select(Client client, List<Bytes> arguments) {
+    private Reply select(Client client, List<Bytes> arguments) {
         int database = DatabaseCommands.parse(arguments.get(1));
         if (database != 0 && settings.slots().groups() > 1) {
             throw new RedisError("ERR SELECT is not allowed in cluster mode");
-        } else if (database == 0 || server.store().isVersion3()) {
-            client.database = database;
-            return Reply.OK;
         }
-        // The leader may already know of an upgrade. One of release 0.2 does not know the command.
-        PendingRequest pending =
-                server.requests().send(client, 0, Request.Kind.COMMAND, List.of(arguments), List.of(), true);
-        pending.onReply = reply -> {
-            if (!EncodedReplies.isError(reply)) {
-                client.database = database;
-            }
-            return reply.toString().startsWith("-ERR unknown command")
-                    ? RedisError.needsUpgrade(DatabaseCommands.FEATURE).reply()
-                    : new Reply.Encoded(reply);
-        };
-        client.stalledOn = pending;
-        return null;
+        client.database = database;
+        return Reply.OK;
     }
 
     private static Reply setReadOnly(Client client, boolean isReadOnly) {

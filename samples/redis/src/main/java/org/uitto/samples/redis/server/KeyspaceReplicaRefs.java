@@ -87,12 +87,6 @@ final class KeyspaceReplicaRefs {
         return replica;
     }
 
-    /** Returns whether this node knows that the first group has agreed on protocol version 3. */
-    boolean isVersion3() {
-        ReplicatedRedis replica = groups.getFirst().replica;
-        return replica != null && replica.isVersion3();
-    }
-
     /**
      * Queries the number of groups over which the keys are spread. A new store adopts this node's number permanently.
      */

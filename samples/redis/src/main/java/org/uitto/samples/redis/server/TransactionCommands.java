@@ -100,8 +100,7 @@ final class TransactionCommands {
     private OptionalInt selectedBy(List<Bytes> command) {
         try {
             int database = DatabaseCommands.parse(command.get(1));
-            boolean isUsable = database == 0
-                    || (server.store().slots().groups() == 1 && server.store().isVersion3());
+            boolean isUsable = database == 0 || server.store().slots().groups() == 1;
             return isUsable ? OptionalInt.of(database) : OptionalInt.empty();
         } catch (RedisError invalid) {
             return OptionalInt.empty();

@@ -136,17 +136,6 @@ class ReplicatedRedisTest {
     }
 
     @Test
-    void refusesNewFormatsBeforeTheUpgrade() {
-        behavior.useProtocolVersion(() -> 2);
-        execute("SET key 1");
-
-        for (String command : List.of(
-                "SELECT 1", "MOVE key 1", "COPY key key DB 1", "SWAPDB 0 1", "CONFIG SET notify-keyspace-events KA")) {
-            assertTrue(execute(command).contains("need protocol version 3"), command);
-        }
-    }
-
-    @Test
     void anIntersectionOfInfinityTimesZeroIsZero() {
         assertEquals(
                 "*3 :1 :1 $1 0", execute("ZADD rank inf m; ZINTERSTORE both 2 rank rank WEIGHTS -1 0; ZSCORE both m"));

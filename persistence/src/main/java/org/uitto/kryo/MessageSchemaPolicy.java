@@ -5,8 +5,7 @@ import com.typesafe.config.ConfigException;
 import org.apache.pekko.ConfigurationException;
 
 /**
- * Decides whether remote messages include the schemas of their classes. Uitto 0.1 cannot read such messages, so by
- * default they are included only after an operator has upgraded the protocol version. Thread-safe.
+ * Decides whether remote messages include the schemas of their classes. By default, they do once the process hosts a replica. Thread-safe.
  */
 final class MessageSchemaPolicy {
     private static final String SETTING = "describe-messages";
@@ -31,7 +30,7 @@ final class MessageSchemaPolicy {
         return includesSchemas;
     }
 
-    /** Records that all nodes can read schemas from now on. */
+    /** Records that the process hosts a replica. */
     void onUpgraded() {
         includesSchemas |= awaitAgreement;
     }

@@ -87,7 +87,6 @@ class RemotelyStoppedActorsTest {
                 "/system/uitto-leaders",
                 "/system/uitto-group-counter",
                 "/system/uitto-proxy-counter~*",
-                "/system/uitto-batches~*",
                 "/system/pekko.persistence.journal.inmem",
                 "/system/pekko.persistence.no-snapshot-store",
                 "/system/Materializers",

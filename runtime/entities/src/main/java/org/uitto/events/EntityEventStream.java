@@ -82,7 +82,7 @@ final class EntityEventStream {
                             .filter(number -> layout.pending()
                                     .filter(split -> split.number() == number && split.phase() == Split.Phase.CUTTING)
                                     .isEmpty())
-                            .map(number -> groups.endOf(number, owners.size() > 1))
+                            .map(number -> groups.endOf(number))
                             .toList())
                     .thenApply(CompactOffsets::offsetOf);
         }));

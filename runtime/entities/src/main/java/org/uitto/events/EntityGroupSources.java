@@ -43,17 +43,16 @@ record EntityGroupSources(ActorSystem<?> system, EntityTypeKey<?> key, Function<
     }
 
     @Override
-    public Source<EventEnvelope<EntityEvent>, NotUsed> events(
-            int number, EventOffset after, boolean isLive, boolean isMerged) {
+    public Source<EventEnvelope<EntityEvent>, NotUsed> events(int number, EventOffset after, boolean isLive) {
         String name = nameOf(number);
-        GroupEventStream stream = new GroupEventStream(system, pages.apply(name), name, after, isMerged);
+        GroupEventStream stream = new GroupEventStream(system, pages.apply(name), name, after);
         return Events.typed(EntityEvent.class, isLive ? stream.live() : stream.current());
     }
 
     @Override
-    public CompletionStage<EventOffset> endOf(int number, boolean isMerged) {
+    public CompletionStage<EventOffset> endOf(int number) {
         String name = nameOf(number);
-        return new GroupEventStream(system, pages.apply(name), name, EventOffset.NONE, isMerged).end();
+        return new GroupEventStream(system, pages.apply(name), name, EventOffset.NONE).end();
     }
 
     @Override

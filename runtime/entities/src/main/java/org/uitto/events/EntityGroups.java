@@ -16,17 +16,13 @@ interface EntityGroups {
 
     /**
      * Streams all events of a group, for one materialization. Unless the stream is live, it ends with the events that are committed at this call.
-     *
-     * @param isMerged see {@link GroupEventStream}
      */
-    Source<EventEnvelope<EntityEvent>, NotUsed> events(int number, EventOffset after, boolean isLive, boolean isMerged);
+    Source<EventEnvelope<EntityEvent>, NotUsed> events(int number, EventOffset after, boolean isLive);
 
     /**
      * Returns the position that follows the entries which a group has committed.
-     *
-     * @param isMerged see {@link GroupEventStream}
      */
-    CompletionStage<EventOffset> endOf(int number, boolean isMerged);
+    CompletionStage<EventOffset> endOf(int number);
 
     String nameOf(int number);
 }

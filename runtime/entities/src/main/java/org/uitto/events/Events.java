@@ -60,7 +60,7 @@ public final class Events {
     }
 
     private GroupEventStream stream(String name, EventOffset after) {
-        return new GroupEventStream(system, groups.apply(name), name, after, false);
+        return new GroupEventStream(system, groups.apply(name), name, after);
     }
 
     private static <Event> Source<EventEnvelope<Event>, NotUsed> typed(

@@ -22,16 +22,13 @@ final class GroupEventStream {
     private final EventPageSource pages;
     private final EventReader reader;
     private final OffsetChecker offsets;
-    private final boolean isMerged;
 
-    /** @param isMerged whether the offsets become parts of one for several groups, where Uitto 0.2 cannot read a history */
-    GroupEventStream(ActorSystem<?> system, EventPageSource pages, String name, EventOffset after, boolean isMerged) {
+    GroupEventStream(ActorSystem<?> system, EventPageSource pages, String name, EventOffset after) {
         this.name = name;
         this.after = after;
         this.pages = pages;
         this.reader = new EventReader(system);
         this.offsets = new OffsetChecker(name, after);
-        this.isMerged = isMerged;
         pages.expectHistory(after.history());
         pages.importClassVersions();
     }
@@ -53,7 +50,7 @@ final class GroupEventStream {
         return pages.committedIndex()
                 .thenCompose(index -> pages.from(Math.max(1, index)).thenApply(_ -> {
                     offsets.enter(pages.origin().lineage(), index + 1);
-                    return storable(offsets.at(index));
+                    return offsets.at(index);
                 }));
     }
 
@@ -88,7 +85,7 @@ final class GroupEventStream {
                 return step(new Position(wanted, at.isChecked()), lastIndex);
             } else if (page.firstIndex() > at.next()) {
                 throw new EventsGoneException(
-                        name, new EventOffset(at.next() - 1, 0), storable(offsets.at(page.firstIndex() - 1)));
+                        name, new EventOffset(at.next() - 1, 0), offsets.at(page.firstIndex() - 1));
             }
             boolean isEnd = page.lastIndex() < at.next();
             long next = Math.max(at.next(), page.lastIndex() + 1);
@@ -96,10 +93,6 @@ final class GroupEventStream {
                     .thenApply(isChecked ->
                             Optional.of(Pair.create(new Position(next, isChecked), Pair.create(at.next(), page))));
         });
-    }
-
-    private EventOffset storable(EventOffset offset) {
-        return isMerged && !pages.origin().isUpgraded() ? offset.withoutHistory() : offset;
     }
 
     /**
@@ -145,7 +138,7 @@ final class GroupEventStream {
                 Object event = persisted.events().get(part - 1);
                 if (offset.compareTo(after) > 0 && event != Blank.INSTANCE) {
                     envelopes.add(new EventEnvelope<>(
-                            storable(offsets.emitted(offset.index(), offset.part())), persisted.timeMillis(), event));
+                            offsets.emitted(offset.index(), offset.part()), persisted.timeMillis(), event));
                 }
             }
         }

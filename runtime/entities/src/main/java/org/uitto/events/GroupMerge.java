@@ -226,7 +226,7 @@ final class GroupMerge {
 
     /** Streams one group, with offsets of all groups in its errors. */
     private Source<EventEnvelope<EntityEvent>, NotUsed> eventsOf(int place, EventOffset after, boolean live) {
-        return groups.events(latest.numberAt(place), after, live, latest.initialCount() > 1)
+        return groups.events(latest.numberAt(place), after, live)
                 .mapError(
                         EventsGoneException.class,
                         gone -> start.size() == 1

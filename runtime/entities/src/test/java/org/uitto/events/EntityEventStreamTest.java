@@ -71,8 +71,7 @@ class EntityEventStreamTest {
         AtomicInteger seen = new AtomicInteger();
         StubGroups groups = new StubGroups(3) {
             @Override
-            public Source<EventEnvelope<EntityEvent>, NotUsed> events(
-                    int number, EventOffset after, boolean isLive, boolean isMerged) {
+            public Source<EventEnvelope<EntityEvent>, NotUsed> events(int number, EventOffset after, boolean isLive) {
                 EventOffset next = new EventOffset(after.index() + 1, 0);
                 return number == 1
                         ? Source.completionStage(second)
@@ -242,8 +241,7 @@ class EntityEventStreamTest {
     void explainsAnOffsetWithMoreGroupsThanTheLayout() {
         StubGroups restored = new StubGroups(1) {
             @Override
-            public Source<EventEnvelope<EntityEvent>, NotUsed> events(
-                    int number, EventOffset after, boolean isLive, boolean isMerged) {
+            public Source<EventEnvelope<EntityEvent>, NotUsed> events(int number, EventOffset after, boolean isLive) {
                 return Source.failed(new HistoryDivergedException("Restored.", Optional.of(new EventOffset(4, 0))));
             }
         };

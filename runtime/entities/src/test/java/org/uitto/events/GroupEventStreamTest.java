@@ -42,8 +42,7 @@ class GroupEventStreamTest {
     }
 
     private static @Nullable Throwable failure(EventPageSource pages) {
-        var stream = new GroupEventStream(
-                KIT.system(), pages, "counter", new EventOffset(23, 0, ORIGINAL.currentId()), false);
+        var stream = new GroupEventStream(KIT.system(), pages, "counter", new EventOffset(23, 0, ORIGINAL.currentId()));
         var done = stream.live().runWith(Sink.ignore(), KIT.system()).toCompletableFuture();
         return assertThrows(ExecutionException.class, () -> done.get(30, TimeUnit.SECONDS))
                 .getCause();
@@ -71,9 +70,7 @@ class GroupEventStreamTest {
 
         @Override
         public synchronized EventPageSenderInfo origin() {
-            return pagesWithoutLineage >= 0
-                    ? EventPageSenderInfo.UNKNOWN
-                    : new EventPageSenderInfo(lineage, true, true);
+            return pagesWithoutLineage >= 0 ? EventPageSenderInfo.UNKNOWN : new EventPageSenderInfo(lineage, true);
         }
     }
 }

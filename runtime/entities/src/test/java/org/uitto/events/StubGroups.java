@@ -117,8 +117,7 @@ class StubGroups implements EntityGroups {
     }
 
     @Override
-    public Source<EventEnvelope<EntityEvent>, NotUsed> events(
-            int number, EventOffset after, boolean isLive, boolean isMerged) {
+    public Source<EventEnvelope<EntityEvent>, NotUsed> events(int number, EventOffset after, boolean isLive) {
         long oldest = expired.getOrDefault(number, 0L);
         if (after.nextIndex() <= oldest) {
             return Source.failed(new EventsGoneException(nameOf(number), after, new EventOffset(oldest, 0)));
@@ -136,7 +135,7 @@ class StubGroups implements EntityGroups {
     }
 
     @Override
-    public CompletionStage<EventOffset> endOf(int number, boolean isMerged) {
+    public CompletionStage<EventOffset> endOf(int number) {
         return CompletableFuture.completedFuture(new EventOffset(lastIndexOf(number), 0));
     }
 

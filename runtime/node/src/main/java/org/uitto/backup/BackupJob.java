@@ -29,7 +29,6 @@ import org.uitto.backup.internal.SliceOwners;
 import org.uitto.internal.census.Census;
 import org.uitto.internal.census.Uncertainty;
 import org.uitto.log.GroupId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.platform.Platform;
 import org.uitto.replicated.internal.shared.SharedLog;
 
@@ -155,7 +154,7 @@ final class BackupJob {
         });
         for (GroupSectionHeader end : writer.ends().values()) {
             GroupId group = end.group();
-            if (SharedLog.mayBeLog(group) && end.configuration().version() >= ProtocolVersion.SEVENTH) {
+            if (SharedLog.mayBeLog(group)) {
                 try {
                     platform.join(backupCluster.partsOf(group))
                             .ifPresent(parts -> byLog.put(
@@ -218,7 +217,7 @@ final class BackupJob {
                         ? first
                         : select(plan.map(PointPlan::previous).orElse(before));
                 unlisted = request.actors().isEmpty() ? unlisted(groups.census()) : List.of();
-                writer.restart(groups.isUpgraded() ? unlisted : List.of());
+                writer.restart(unlisted);
                 try {
                     MovedTypes moved = settledMoves(groups);
                     writeConsistently(writer, groups, before);
@@ -302,14 +301,9 @@ final class BackupJob {
         }
     }
 
-    /** Implements {@link ConsistentCut.SnapshotCopier}. Earlier releases read only one section of a group in a file. */
+    /** Implements {@link ConsistentCut.SnapshotCopier}.  */
     private void writeAgain(BackupWriter writer, GroupId group) throws IOException {
         Ending earlier = writer.reopen(group);
-        if (earlier.configuration().version() < ProtocolVersion.SIXTH) {
-            throw new UnusableBackupException(
-                    "The log of " + group
-                            + " was compacted while other groups were being copied. Run \"upgrade\", raise uitto.snapshot.retained-log-bytes, or run the backup when the write load is lower.");
-        }
         write(writer, group, true, Optional.of(earlier), SnapshotPolicy.ALWAYS);
     }
 

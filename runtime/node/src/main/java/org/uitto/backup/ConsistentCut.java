@@ -16,7 +16,6 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Function;
 import org.uitto.backup.internal.Relays;
 import org.uitto.log.GroupId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.platform.Platform;
 
 /**
@@ -89,7 +88,7 @@ final class ConsistentCut {
         if (startNanos - followAtNanos < 0) {
             return;
         }
-        if (!isRequired && !hasAskedForSenders && !upgradedGroups().isEmpty()) {
+        if (!isRequired && !hasAskedForSenders && !writer.ends().isEmpty()) {
             hasAskedForSenders = true;
             all.forEach(this::askIfSender);
         } else if (isRequired || !senders.isEmpty()) {
@@ -190,7 +189,7 @@ final class ConsistentCut {
     }
 
     private Set<GroupId> currentSenders() {
-        askAll(upgradedGroups(), this::askIfSender);
+        askAll(List.copyOf(writer.ends().keySet()), this::askIfSender);
         Set<GroupId> copied = new TreeSet<>(senders);
         copied.retainAll(writer.ends().keySet());
         return copied;
@@ -198,13 +197,6 @@ final class ConsistentCut {
 
     private CompletionStage<Boolean> askIfSender(GroupId group) {
         return relays.hasEverSent(group).thenApply(hasSent -> hasSent && senders.add(group));
-    }
-
-    private List<GroupId> upgradedGroups() {
-        return writer.ends().values().stream()
-                .filter(end -> end.configuration().version() >= ProtocolVersion.FOURTH)
-                .map(GroupSectionHeader::group)
-                .toList();
     }
 
     private <T> Map<GroupId, T> askAll(Collection<GroupId> groups, Function<GroupId, CompletionStage<T>> request) {

@@ -23,10 +23,8 @@ import org.uitto.internal.census.Presence;
 import org.uitto.internal.census.Retry;
 import org.uitto.internal.census.Uncertainty;
 import org.uitto.log.GroupId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.platform.Platform;
 import org.uitto.replicated.internal.shared.SharedLog;
-import org.uitto.role.GroupStatus;
 
 /** Decides by a census which groups a backup copies, and which it lacks. Blocks its thread. */
 final class GroupSelector {
@@ -42,18 +40,7 @@ final class GroupSelector {
      * @param unavailable those that may have data and cannot be copied, each with the reason
      * @param census what that was decided by
      */
-    record Selection(SortedSet<GroupId> copied, SortedMap<GroupId, String> unavailable, Census census) {
-        /** Returns whether all groups with a leader use protocol version 6, and there is one. */
-        boolean isUpgraded() {
-            return census.responsive().stream()
-                            .flatMap(node -> node.replicas().stream())
-                            .filter(replica -> replica.role() == GroupStatus.Role.LEADER)
-                            .mapToInt(leader -> leader.configuration().version())
-                            .min()
-                            .orElse(0)
-                    >= ProtocolVersion.SIXTH;
-        }
-    }
+    record Selection(SortedSet<GroupId> copied, SortedMap<GroupId, String> unavailable, Census census) {}
 
     private final Platform platform;
     private final BackupCluster cluster;
@@ -112,9 +99,8 @@ final class GroupSelector {
     /** Returns a warning if a node may store groups that it cannot report. A refusal would leave such a cluster without any backup. */
     static Optional<String> unlistedWarning(Census census) {
         return census.responsive().stream()
-                .flatMap(node -> Stream.of(Uncertainty.OLD_VERSION, Uncertainty.JOURNAL_CANNOT_LIST)
-                        .filter(node.others()::isUnknownBecause)
-                        .map(reason -> reason.describe(node.address())))
+                .filter(node -> node.others().isUnknownBecause(Uncertainty.JOURNAL_CANNOT_LIST))
+                .map(node -> Uncertainty.JOURNAL_CANNOT_LIST.describe(node.address()))
                 .findFirst()
                 .map(reason -> reason + ", so this backup may lack a type that is stored but does not run."
                         + " Check that \"restore --verify\" lists all your types.");

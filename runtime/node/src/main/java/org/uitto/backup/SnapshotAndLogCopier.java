@@ -33,7 +33,6 @@ import org.uitto.log.EntryBatch;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.log.SnapshotInfo;
 import org.uitto.log.store.internal.ManifestPrefix;
 import org.uitto.platform.Platform;
@@ -334,7 +333,7 @@ final class SnapshotAndLogCopier {
     private long erasureIndex(Source source) {
         long snapshotIndex =
                 source.snapshot().map(info -> info.position().index()).orElse(0L);
-        if (snapshotIndex == 0 || source.configuration().version() < ProtocolVersion.THIRD) {
+        if (snapshotIndex == 0) {
             return 0;
         }
         try {

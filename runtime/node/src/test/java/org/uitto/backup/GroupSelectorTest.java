@@ -14,7 +14,7 @@ class GroupSelectorTest {
     private static final String ADDRESS = "127.0.0.1:7351";
 
     @ParameterizedTest
-    @CsvSource({"OLD_VERSION, true", "JOURNAL_CANNOT_LIST, true", "NODE_UNRESPONSIVE, false", "NOT_ASKED, false"})
+    @CsvSource({"JOURNAL_CANNOT_LIST, true", "NODE_UNRESPONSIVE, false", "NOT_ASKED, false"})
     void warnsIfANodeCannotReportItsStoredGroups(Uncertainty reason, boolean warns) {
         Census census = new Census(new TreeMap<>(Map.of(ADDRESS, NodeCensus.unknown(ADDRESS, reason))));
 

@@ -43,9 +43,9 @@ final class ClockOffsetEstimator {
         this.link = link;
     }
 
-    /** Notes the sender of {@code envelope} as a node to ask, if its version knows the request. */
+    /** Notes the sender of {@code envelope} as a node to ask, if it has declared a supported version. */
     void onEnvelope(PeerEnvelope envelope) {
-        if (envelope.senderInfo().version() >= ProtocolVersion.THIRD) {
+        if (envelope.senderInfo().version() >= ProtocolVersion.OLDEST) {
             ReplicaAddress.parse(envelope.contact()).ifPresent(address -> add(address.contact()));
         }
     }

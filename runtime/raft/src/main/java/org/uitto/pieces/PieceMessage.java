@@ -4,9 +4,9 @@ import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** The chunking protocol, between the {@link ChunkingActor}s of two systems, and {@link MessageBatch}. */
+/** The chunking protocol, between the {@link ChunkingActor}s of two systems. */
 sealed interface PieceMessage extends NoSerializationVerificationNeeded, DeadLetterSuppression
-        permits PieceMessage.Chunk, PieceMessage.Ack, MessageBatch {
+        permits PieceMessage.Chunk, PieceMessage.Ack {
     /**
      * A chunk of a message. Without bytes, it is a probe for the receiver's offset.
      *

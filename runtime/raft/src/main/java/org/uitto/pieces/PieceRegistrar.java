@@ -34,8 +34,6 @@ public final class PieceRegistrar implements KryoRegistrar {
                 WireFormat.of((output, value) -> output.writeVarInt(value, false), input -> input.readVarInt(false));
         registrations.register(Chunk.class, CHUNK, chunk.as(PieceRegistrar::validated, sent -> sent));
         registrations.register(Ack.class, ACK, fields(Ack.class, VAR_LONG, signedInt));
-        registrations.register(
-                MessageBatch.class, MessageBatchSerializer.ID, new MessageBatchSerializer(registrations.limits()));
     }
 
     private static Chunk validated(Chunk chunk) {

@@ -1,6 +1,6 @@
 /**
  * Fits messages to the frames of Pekko remoting. Large messages are split into chunks, with which other messages are
- * interleaved. The batches of small messages that Uitto 0.3 sends are unpacked.
+ * interleaved.
  */
 @NullMarked
 package org.uitto.pieces;

@@ -71,7 +71,7 @@ class ClockOffsetEstimatorTest {
     }
 
     private void connect(Node... followers) {
-        List.of(followers).forEach(each -> leader.receiveFrom(each, ProtocolVersion.THIRD));
+        List.of(followers).forEach(each -> leader.receiveFrom(each, ProtocolVersion.OLDEST));
         tick(0);
         tick(0);
     }
@@ -141,7 +141,7 @@ class ClockOffsetEstimatorTest {
 
     @Test
     void olderNodesAreNotAsked() {
-        leader.receiveFrom(follower, ProtocolVersion.SECOND);
+        leader.receiveFrom(follower, ProtocolVersion.OLDEST - 1);
         leader.exchange.onTick();
 
         assertTrue(inFlight.isEmpty());

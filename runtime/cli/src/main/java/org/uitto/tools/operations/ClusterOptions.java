@@ -12,7 +12,6 @@ import java.util.function.ToIntFunction;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
-import org.uitto.backup.internal.SliceOwners;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.log.GroupId;
 import org.uitto.node.internal.Remoting;
@@ -95,39 +94,22 @@ final class ClusterOptions {
     /** Like {@link #withSystem}, for a task on an entity type. If the cluster has no such type, passes the message to {@code ifMissing} instead. */
     int withEntityType(
             String type, ToIntFunction<String> ifMissing, BiFunction<ActorSystem<?>, EntityTypeKey<?>, Integer> task) {
-        return withEntityType(type, 0, ifMissing, task);
+        return withEntityType(type, ifMissing, _ -> {}, task);
     }
 
-    /** Also passes a message to {@code ifMissing} if a group of the type has an earlier protocol version than {@code version}. */
-    int withEntityType(
-            String type,
-            int version,
-            ToIntFunction<String> ifMissing,
-            BiFunction<ActorSystem<?>, EntityTypeKey<?>, Integer> task) {
-        return withEntityType(type, version, ifMissing, _ -> {}, task);
-    }
-
-    /** Explains why a type cannot be read: the cluster lacks it, or one of its groups has an earlier protocol version. */
-    static Optional<String> refusal(ClusterView view, EntityTypeKey<?> key, int version) {
+    /** Explains why a type cannot be read: the cluster lacks it, or no node runs it. */
+    static Optional<String> refusal(ClusterView view, EntityTypeKey<?> key) {
         GroupId first = new GroupId(key.group());
         if (view.sharedTypes().isUnserved(first)) {
             return Optional.of("No responding node runs entity type " + key.name() + ", whose data in "
                     + view.groupOf(first) + " is kept. See \"status\".");
         }
-        return view.notFoundMessage(key)
-                .or(() -> view.groups().stream()
-                        .filter(group -> SliceOwners.firstGroupOf(group).equals(first))
-                        .flatMap(group -> view.leader(group).stream())
-                        .filter(leader -> leader.configuration().version() < version)
-                        .findFirst()
-                        .map(leader -> "This command needs protocol version " + version + " in group " + leader.group()
-                                + ". Update all nodes, then run \"uitto upgrade\"."));
+        return view.notFoundMessage(key);
     }
 
     /** Also passes the status of the cluster to {@code onView}, before the task. */
     int withEntityType(
             String type,
-            int version,
             ToIntFunction<String> ifMissing,
             Consumer<ClusterView> onView,
             BiFunction<ActorSystem<?>, EntityTypeKey<?>, Integer> task) {
@@ -136,7 +118,7 @@ final class ClusterOptions {
             return withSystem(system -> {
                 ClusterView view = ClusterView.query(Raft.get(system), timeout());
                 onView.accept(view);
-                return refusal(view, key, version).map(ifMissing::applyAsInt).orElseGet(() -> task.apply(system, key));
+                return refusal(view, key).map(ifMissing::applyAsInt).orElseGet(() -> task.apply(system, key));
             });
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);

@@ -20,7 +20,6 @@ import org.uitto.internal.census.Census;
 import org.uitto.internal.census.CensusScope;
 import org.uitto.internal.census.NodeCensus;
 import org.uitto.log.GroupId;
-import org.uitto.log.ProtocolVersion;
 
 /**
  * Queries the status of a cluster's nodes in parallel: the configured ones, and the other members that these report. If
@@ -85,11 +84,9 @@ final class ClusterStatusQuery {
         return new TimestampedClusterView(view, nanos);
     }
 
-    /** A node may support version 7 without using it, and then its new types wait for "upgrade". */
     private SortedMap<GroupId, String> waitingTypes(Function<String, Duration> timeouts) {
         List<String> able = latest.responsive().stream()
-                .filter(node -> node.version() >= ProtocolVersion.SEVENTH
-                        || node.replicas().stream().anyMatch(replica -> replica.version() >= ProtocolVersion.SEVENTH))
+                .filter(node -> !node.isStarting() || !node.replicas().isEmpty())
                 .map(NodeCensus::address)
                 .toList();
         return able.isEmpty()

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,7 +26,6 @@ import org.uitto.concurrent.internal.StageResults;
 import org.uitto.entity.EntitySplitting;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.log.GroupId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.MessageStatus;
 import org.uitto.tools.console.ConsoleServer;
 import org.uitto.tools.operations.Finding.Kind;
@@ -146,13 +146,10 @@ final class ConsoleChecks {
 
     /** Asks the nodes, because the console's own settings may name any cluster. Keeps the last names while no node reports one. */
     private List<String> clusterNames(ClusterView view) {
-        Map<String, Integer> versions = new TreeMap<>();
-        view.replicas()
-                .forEach(replica ->
-                        versions.put(replica.contact(), replica.status().group().version()));
+        Set<String> nodes = new TreeSet<>();
+        view.replicas().forEach(replica -> nodes.add(replica.contact()));
         List<String> names = StageResults.successful(
-                        versions.keySet(),
-                        node -> raft.operations().census().clusterName(node, versions.getOrDefault(node, 0), timeout))
+                        nodes, node -> raft.operations().census().runningClusterName(node, timeout))
                 .toCompletableFuture()
                 .join()
                 .values()
@@ -217,7 +214,7 @@ final class ConsoleChecks {
             } else if (types.isUnserved(group)) {
                 groups.add(
                         jsonObject().put("group", group.toString()).put("error", "No responding node runs this type."));
-            } else if (UpgradePlan.agreedVersion(view, holder) >= ProtocolVersion.FOURTH) {
+            } else {
                 replies.put(group.value(), backlogOf(group.value()));
             }
         }

@@ -29,7 +29,6 @@ import org.uitto.entity.internal.rebuild.ExportPage;
 import org.uitto.entity.internal.rebuild.FailedEntityException;
 import org.uitto.kryo.StoredValue;
 import org.uitto.log.GroupId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.tools.console.ConsoleServer;
 import org.uitto.tools.console.QueryString;
 
@@ -63,7 +62,7 @@ final class ConsoleEntities {
         ClusterView view = monitor.view();
         List<CompletableFuture<ObjectNode>> types = TypeScans.typesIn(view).stream()
                 .map(type -> limited(CompletableFuture.completedFuture(type)
-                                .thenCompose(name -> login(keyOf(view, name, ProtocolVersion.FOURTH)))
+                                .thenCompose(name -> login(keyOf(view, name)))
                                 .thenCompose(EntityExport::count))
                         .thenApply(count -> jsonObject().put("count", count))
                         .exceptionally(failure -> jsonObject().put("error", ConsoleServer.describe(failure)))
@@ -74,7 +73,7 @@ final class ConsoleEntities {
     }
 
     ObjectNode ids(QueryString request) {
-        EntityTypeKey<?> key = keyOf(request, ProtocolVersion.FOURTH);
+        EntityTypeKey<?> key = keyOf(request);
         await(login(key));
         EntityPage page = await(sharding.entityIds(key, request.optional("after"), PAGE_SIZE, timeout));
         return jsonObject()
@@ -85,7 +84,7 @@ final class ConsoleEntities {
 
     /** Returns the owner of a unique key as a page of {@link #ids}. */
     ObjectNode owner(QueryString request) {
-        EntityTypeKey<?> key = keyOf(request, ProtocolVersion.SIXTH);
+        EntityTypeKey<?> key = keyOf(request);
         request.required("key");
         List<String> ids = new UniqueKeySearch(EntityInspection.constraintsOf(system, key), timeout)
                 .ownerOf(request.required("unique"), request.all("key")).stream()
@@ -99,9 +98,6 @@ final class ConsoleEntities {
 
     /** Returns those that are read in time, so that large states or an unavailable group do not cost the list. */
     private List<ObjectNode> previews(EntityTypeKey<?> key, List<String> ids) {
-        if (ClusterOptions.refusal(monitor.view(), key, ProtocolVersion.FIFTH).isPresent()) {
-            return List.of();
-        }
         return EntityInspection.exportOf(system, key)
                 .states(ids)
                 .mapConcat(ExportPage::lines)
@@ -120,12 +116,6 @@ final class ConsoleEntities {
         view.notFoundMessage(group).ifPresent(reason -> {
             throw new IllegalArgumentException(reason);
         });
-        if (UpgradePlan.agreedVersion(view, group) < ProtocolVersion.SEVENTH) {
-            return jsonObject()
-                    .put(
-                            "text",
-                            "Showing the content needs protocol version 7. Update all nodes, then run \"uitto upgrade\".");
-        }
         Pair<byte[], String> content =
                 await(Raft.get(system).operations().messages().content(group.value(), request.required("id"), timeout));
         return jsonObject()
@@ -141,7 +131,7 @@ final class ConsoleEntities {
     }
 
     ObjectNode entity(QueryString request) {
-        EntityTypeKey<?> key = keyOf(request, ProtocolVersion.FIFTH);
+        EntityTypeKey<?> key = keyOf(request);
         Optional<String> line = await(EntityInspection.exportOf(system, key).state(request.required("id")));
         if (line.orElse("").length() > MAX_STATE_CHARS) {
             throw new IllegalStateException(
@@ -152,7 +142,7 @@ final class ConsoleEntities {
 
     /** Returns the state before the event on which an entity has failed, or its current state if it has recovered. */
     ObjectNode lastGoodState(QueryString request) {
-        EntityInspection inspection = EntityInspection.of(system, keyOf(request, ProtocolVersion.FOURTH));
+        EntityInspection inspection = EntityInspection.of(system, keyOf(request));
         try {
             return jsonObject()
                     .put("json", await(inspection.state(request.required("id"))).orElse(null));
@@ -172,7 +162,7 @@ final class ConsoleEntities {
         }
         long first = Long.parseLong(skip);
         List<String> lines = collect(
-                EntityInspection.of(system, keyOf(request, ProtocolVersion.FOURTH))
+                EntityInspection.of(system, keyOf(request))
                         .events(request.required("id"))
                         .drop(first)
                         .take(PAGE_SIZE + 1L),
@@ -183,7 +173,7 @@ final class ConsoleEntities {
     }
 
     ObjectNode rows(QueryString request) {
-        EntityTypeKey<?> key = keyOf(request, ProtocolVersion.FIFTH);
+        EntityTypeKey<?> key = keyOf(request);
         EntityExport export = await(login(key));
         ViewQuery<StoredValue> all = sharding.query(key, request.required("view"), timeout)
                 .toCompletableFuture()
@@ -215,13 +205,13 @@ final class ConsoleEntities {
         return request.optional("descending").isPresent() ? query.descending() : query;
     }
 
-    private EntityTypeKey<?> keyOf(QueryString request, int version) {
-        return keyOf(monitor.view(), request.required("type"), version);
+    private EntityTypeKey<?> keyOf(QueryString request) {
+        return keyOf(monitor.view(), request.required("type"));
     }
 
-    private static EntityTypeKey<?> keyOf(ClusterView view, String type, int version) {
+    private static EntityTypeKey<?> keyOf(ClusterView view, String type) {
         EntityTypeKey<?> key = EntityTypeKey.create(Object.class, type);
-        ClusterOptions.refusal(view, key, version).ifPresent(reason -> {
+        ClusterOptions.refusal(view, key).ifPresent(reason -> {
             throw new IllegalArgumentException(reason);
         });
         return key;

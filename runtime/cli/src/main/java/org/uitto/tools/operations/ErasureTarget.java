@@ -90,7 +90,7 @@ record ErasureTarget(ActorSystem<?> system, EntityTypeKey<?> key, String id, Dur
         }
     }
 
-    /** Lists the ids of the entity's slice. Unlike its state, they can be read without an operator certificate, in every protocol version. */
+    /** Lists the ids of the entity's slice. Unlike its state, they can be read without an operator certificate. */
     private boolean exists(String wanted) {
         int slice = key.sliceOf(wanted);
         // A page starts in the slice of its cursor, and this one sorts before the slice's other ids.

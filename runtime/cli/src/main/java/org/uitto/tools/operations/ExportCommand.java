@@ -13,7 +13,6 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.rebuild.ExportPage;
 import org.uitto.entity.internal.scan.EntityScan;
 import org.uitto.entity.internal.scan.ScanMessage.Format;
-import org.uitto.log.ProtocolVersion;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -46,11 +45,6 @@ public final class ExportCommand extends ScanCommand {
     private KeyOptions keys = new KeyOptions();
 
     @Override
-    int protocolVersion() {
-        return ProtocolVersion.FIFTH;
-    }
-
-    @Override
     String subject() {
         return String.join(", ", types());
     }
@@ -69,8 +63,6 @@ public final class ExportCommand extends ScanCommand {
         ClusterView known = Objects.requireNonNull(status);
         if (events) {
             return EntityInspection.exportOf(system, key).events();
-        } else if (isPlain && TypeScans.refusal(known, key).isPresent()) {
-            return EntityInspection.exportOf(system, key).states();
         }
         EntityScan scan = TypeScans.of(system, known, types());
         Source<EntityScan.Page, ?> pages = isPlain

@@ -38,8 +38,7 @@ import picocli.CommandLine.Parameters;
         description =
                 "Lists the nodes with their zones, and the latest decisions of automatic repair and balancing, which it can pause and resume. Retires nodes.")
 public final class NodesCommand extends ClusterCommand {
-    private static final String NO_REPLY =
-            "No node replied that uses protocol version 4. Check the contact points, or run \"upgrade\".";
+    private static final String NO_REPLY = "No node replied. Check the contact points.";
     private static final Pattern NUMBERED = Pattern.compile("(.*?)([0-9]{1,9})");
 
     @Parameters(

@@ -18,7 +18,6 @@ import org.uitto.entity.ViewQuery;
 import org.uitto.entity.internal.json.JsonWriter;
 import org.uitto.entity.internal.rebuild.ExportPage;
 import org.uitto.kryo.StoredValue;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.tools.terminal.Terminal;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -59,11 +58,6 @@ public final class QueryCommand extends ScanCommand {
 
     @Option(names = "--distinct", description = "Print only the different values of the part after the prefix.")
     private boolean distinct;
-
-    @Override
-    int protocolVersion() {
-        return ProtocolVersion.FIFTH;
-    }
 
     @Override
     Source<ExportPage, ?> pages(ActorSystem<?> system, EntityTypeKey<?> key) {

@@ -9,7 +9,6 @@ import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.EntityInspection;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.rebuild.ExportPage;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.terminal.LineEscaper;
 import org.uitto.tools.terminal.LinePrinter;
@@ -29,11 +28,6 @@ abstract class ScanCommand extends ClusterCommand {
     private long lineCount;
     private long omissionCount;
 
-    /** Returns the protocol version that the type's groups need, so that no earlier node gets a request that it cannot read. */
-    int protocolVersion() {
-        return ProtocolVersion.FOURTH;
-    }
-
     /** Returns the output. Its lines are JSON, or text that {@link LineEscaper#ofData} leaves unchanged. */
     abstract Source<ExportPage, ?> pages(ActorSystem<?> system, EntityTypeKey<?> key);
 
@@ -51,7 +45,7 @@ abstract class ScanCommand extends ClusterCommand {
 
     @Override
     public final Integer call() {
-        return cluster.withEntityType(type, protocolVersion(), this::fail, view -> status = view, (system, key) -> {
+        return cluster.withEntityType(type, this::fail, view -> status = view, (system, key) -> {
             try {
                 EntityInspection.exportOf(system, key)
                         .login()

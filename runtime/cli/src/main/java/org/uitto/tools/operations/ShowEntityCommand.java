@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityInspection;
 import org.uitto.entity.internal.rebuild.FailedEntityException;
 import org.uitto.entity.internal.rebuild.RebuildCommand.RepairReply;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.text.internal.Utf8Text;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.terminal.LineEscaper;
@@ -67,10 +66,7 @@ public final class ShowEntityCommand extends ClusterCommand {
         } else if (delete || replacement != null) {
             Optional<String> json = Optional.ofNullable(replacement).map(this::readJson);
             return cluster.withEntityType(
-                    type,
-                    ProtocolVersion.SIXTH,
-                    this::fail,
-                    (system, key) -> repair(EntityInspection.of(system, key), json));
+                    type, this::fail, (system, key) -> repair(EntityInspection.of(system, key), json));
         } else if (code != null) {
             throw invalid("--yes needs --replace or --delete.");
         }

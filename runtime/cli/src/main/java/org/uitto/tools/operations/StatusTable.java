@@ -10,7 +10,6 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.uitto.access.Connections;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.OldVersions;
 import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.ReplicaStatus;
@@ -191,7 +190,7 @@ final class StatusTable {
                 .forEach(view -> notes.add((view.isUnique() ? "" : "view ") + view.name()
                         + (status.parts().isEmpty() ? "" : " of " + view.entityType()) + " built to "
                         + view.builtPercent() + " %"));
-        if (status.group().version() >= ProtocolVersion.FIFTH && !areVersionsChecked) {
+        if (!areVersionsChecked) {
             notes.add("class versions not checked yet");
         }
         return notes;

@@ -9,8 +9,6 @@ import org.uitto.backup.internal.SliceOwners;
 import org.uitto.entity.EntityInspection;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.scan.EntityScan;
-import org.uitto.log.GroupId;
-import org.uitto.log.ProtocolVersion;
 
 /** Checks the entity types that an operator has named for a scan of held states. */
 final class TypeScans {
@@ -27,21 +25,12 @@ final class TypeScans {
                 .toList();
     }
 
-    /** Explains why a type cannot be scanned. No request may reach a node that cannot deserialize it. */
-    static Optional<String> refusal(ClusterView view, EntityTypeKey<?> key) {
-        return ClusterOptions.refusal(view, key, ProtocolVersion.EIGHTH)
-                .or(() -> Optional.of("This needs protocol version 8 in the groups of " + key.name()
-                                + ". Update all nodes, then run \"uitto upgrade\".")
-                        .filter(_ ->
-                                UpgradePlan.agreedVersion(view, new GroupId(key.group())) < ProtocolVersion.EIGHTH));
-    }
-
     /** Returns the scan of some types, or throws a {@link CompletionException} with the reason why there is none. */
     static EntityScan of(ActorSystem<?> system, ClusterView view, List<String> types) {
         List<EntityTypeKey<?>> keys = new ArrayList<>();
         for (String type : types) {
             EntityTypeKey<?> key = EntityTypeKey.create(Object.class, type);
-            refusal(view, key).ifPresent(reason -> {
+            ClusterOptions.refusal(view, key).ifPresent(reason -> {
                 throw new CompletionException(new IllegalStateException(reason));
             });
             keys.add(key);

@@ -21,7 +21,7 @@ record UpgradePlan(int version, List<GroupId> pending, List<String> blockers) {
         int version = view.replicas().stream()
                 .mapToInt(replica -> replica.status().group().version())
                 .max()
-                .orElse(ProtocolVersion.FIRST);
+                .orElse(ProtocolVersion.OLDEST);
         List<GroupId> pending = view.groups().stream()
                 .filter(group -> agreedVersion(view, group) < version)
                 .toList();
@@ -33,7 +33,7 @@ record UpgradePlan(int version, List<GroupId> pending, List<String> blockers) {
         return view.members(group)
                 .or(() -> view.members(view.groupOf(group)))
                 .map(Configuration::version)
-                .orElse(ProtocolVersion.FIRST);
+                .orElse(ProtocolVersion.OLDEST);
     }
 
     /** Nodes communicate regardless of their groups, so one outdated or unresponsive node blocks all groups. */

@@ -10,7 +10,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorSelection;
@@ -30,14 +29,12 @@ import org.uitto.internal.census.NodeRequests;
 import org.uitto.internal.settings.AddressParser;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.node.Contact;
 import org.uitto.node.GroupDirectory.Groups;
 import org.uitto.node.GroupDirectory.ListGroups;
 import org.uitto.node.ReplicaAddress;
 import org.uitto.node.internal.Remoting;
 import org.uitto.replicated.ReplicaStatus;
-import org.uitto.replicated.internal.compatibility.OlderPeers;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
 import org.uitto.replicated.internal.protocol.TaggedStatus;
@@ -59,9 +56,6 @@ public final class AdminClient implements NodeRequests {
     private final Remoting remoting;
     private final OperatorLogins logins;
     private final OperatorLogins backupLogins;
-
-    /** The nodes whose last status was tagged. Asking them for fields at once saves a request. */
-    private final Set<String> sendFields = ConcurrentHashMap.newKeySet();
 
     public AdminClient(ActorSystem<?> system, UittoSettings settings, Remoting remoting) {
         this.system = system;
@@ -174,23 +168,6 @@ public final class AdminClient implements NodeRequests {
 
     private CompletionStage<ReplicaStatus> requestStatus(
             GroupId group, String contact, boolean withDigest, Duration timeout) {
-        if (sendFields.contains(contact)) {
-            return taggedStatus(group, contact, withDigest, timeout);
-        }
-        return askStatus(
-                        group,
-                        contact,
-                        ReplicaStatus.class,
-                        replyTo -> new GetReplicaStatus(replyTo, withDigest),
-                        withDigest,
-                        timeout)
-                .thenCompose(status -> OlderPeers.shouldRequestFields(status)
-                        ? taggedStatus(group, contact, withDigest, timeout).exceptionally(_ -> status)
-                        : CompletableFuture.completedFuture(status));
-    }
-
-    private CompletionStage<ReplicaStatus> taggedStatus(
-            GroupId group, String contact, boolean withDigest, Duration timeout) {
         return askStatus(
                         group,
                         contact,
@@ -198,13 +175,6 @@ public final class AdminClient implements NodeRequests {
                         replyTo -> GetReplicaStatus.tagged(replyTo, withDigest),
                         withDigest,
                         timeout)
-                .whenComplete((tagged, failure) -> {
-                    if (failure == null && tagged.status().group().version() >= ProtocolVersion.FIFTH) {
-                        sendFields.add(contact);
-                    } else {
-                        sendFields.remove(contact);
-                    }
-                })
                 .thenApply(TaggedStatus::status);
     }
 

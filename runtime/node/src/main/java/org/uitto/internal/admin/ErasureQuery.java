@@ -74,7 +74,7 @@ public record ErasureQuery(
             replies.add(askMember(node, configuration.contactOf(node), erasureIndex));
             configuration.contactOf(node).ifPresent(others::remove);
         }
-        CensusScope scope = CensusScope.of(group).withKnownVersion(configuration.version());
+        CensusScope scope = CensusScope.of(group).withStartingNodes();
         return StageResults.all(replies)
                 .thenCombine(adminClient.census().take(others, scope, timeout), (members, census) -> {
                     List<Outstanding> outstanding = new ArrayList<>();

@@ -8,7 +8,6 @@ import org.uitto.internal.census.NodeCensus;
 import org.uitto.internal.census.Uncertainty;
 import org.uitto.log.Configuration;
 import org.uitto.log.GroupId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ErasureStatus.Outstanding;
 
 /**
@@ -43,19 +42,13 @@ record FormerMemberCopies(GroupId group, Configuration members, List<String> nod
     }
 
     private String reasonIfStarted() {
-        return "it has left the group, and "
-                + (members.version() < ProtocolVersion.FOURTH
-                        ? "deletes its copy only in protocol version 4; run upgrade"
-                        : "has not deleted its copy yet");
+        return "it has left the group, and has not deleted its copy yet";
     }
 
-    /** A node before protocol version 5 never gives a better reply, so it is waited for only until its application has started. */
     private static Optional<String> reasonIfUnknown(NodeCensus node, Uncertainty reason) {
-        Optional<String> starting =
-                Optional.of("it runs no group yet, and may be a former member; start its application, or run upgrade");
         return switch (reason) {
-            case NODE_STARTING -> starting;
-            case OLD_VERSION -> node.started().isEmpty() ? starting : Optional.empty();
+            case NODE_STARTING ->
+                Optional.of("it runs no group yet, and may be a former member; start its application");
             case NODE_UNRESPONSIVE, REPLICA_UNRESPONSIVE, JOURNAL_UNRESPONSIVE, JOURNAL_CANNOT_LIST, NOT_ASKED ->
                 Optional.of("no reply from " + node.address()
                         + ", which may be a former member; start it, or run \"nodes forget\"");

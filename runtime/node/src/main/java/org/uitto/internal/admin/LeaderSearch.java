@@ -14,7 +14,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.node.ReplicaAddress;
 import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.ReplicaStatus;
@@ -113,16 +112,14 @@ public record LeaderSearch(AdminClient adminClient, Function<GroupId, KnownAddre
     /**
      * Logs in as an operator at the leader of {@code group}, for a command that carries the token.
      *
-     * @return empty if the leader needs no token, is of a release that knows no such commands, or is not found
+     * @return empty if the leader needs no token or is not found
      */
     public CompletionStage<Optional<String>> operatorToken(GroupId group, Duration timeout) {
         CompletionStage<Optional<String>> none = CompletableFuture.completedFuture(Optional.empty());
         return !adminClient.logins().mayBeNeeded()
                 ? none
                 : find(group, timeout)
-                        .thenCompose(found -> found.filter(
-                                        leader -> leader.status().version() >= ProtocolVersion.FIFTH)
-                                .map(leader -> adminClient.operatorToken(
+                        .thenCompose(found -> found.map(leader -> adminClient.operatorToken(
                                         ReplicaAddress.withoutStart(leader.contact()), timeout))
                                 .orElse(none));
     }

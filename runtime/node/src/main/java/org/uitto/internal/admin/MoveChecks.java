@@ -10,7 +10,6 @@ import org.uitto.log.Configuration;
 import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 
@@ -28,10 +27,6 @@ public final class MoveChecks {
             Configuration members = found.map(GroupStatus::configuration)
                     .filter(own -> !own.isJoint() && own.target().isEmpty())
                     .orElse(Configuration.UNKNOWN);
-            if (!members.members().isEmpty() && members.version() < ProtocolVersion.SEVENTH) {
-                throw new IllegalStateException("a move needs protocol version 7, but " + group + " uses version "
-                        + members.version() + ". Update all nodes, then run \"uitto upgrade\"");
-            }
             return StageResults.all(members.members().keySet().stream()
                     .map(node -> statusOf(group, node, members))
                     .toList());

@@ -2,13 +2,10 @@ package org.uitto.internal.admin;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.FailedEntities.Failure;
-import org.uitto.replicated.OldVersions.Place;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus.Role;
 
@@ -65,21 +62,10 @@ final class ReleaseReadiness {
         FailedEntities failed = peer.failedEntities();
         List<String> failedIds = failed.named().stream().map(Failure::entityId).toList();
         // A failure without an event is listed only by the replica that has used the entity.
-        return unreadableCountOf(peer) < own.release().unreadableCount()
+        return peer.release().unreadableCount() < own.release().unreadableCount()
                 || (failed.count() == failedIds.size()
                         && own.failedEntities().named().stream()
                                 .anyMatch(each -> !each.event().isEmpty() && !failedIds.contains(each.entityId())));
-    }
-
-    /** Before Uitto 0.6, a node reports unreadable records and commands only as old versions. */
-    private static long unreadableCountOf(ReplicaStatus peer) {
-        if (peer.group().version() >= ProtocolVersion.SIXTH) {
-            return peer.release().unreadableCount();
-        }
-        Set<Place> uncounted = Set.of(Place.DISK_STORE, Place.STASH, Place.MESSAGES);
-        return peer.oldVersions().found().stream().anyMatch(use -> uncounted.contains(use.place()))
-                ? Long.MAX_VALUE
-                : peer.failedEntities().count();
     }
 
     private static String describe(ReplicaStatus own, ReplicaStatus peer) {

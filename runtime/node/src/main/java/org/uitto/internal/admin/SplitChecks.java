@@ -26,8 +26,6 @@ import org.uitto.log.GroupId;
 import org.uitto.log.Member;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
-import org.uitto.node.GroupDirectory.Groups;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.internal.shared.SharedLog;
 import org.uitto.role.GroupStatus;
@@ -76,19 +74,14 @@ public final class SplitChecks {
         return () -> groups.fences().get(id);
     }
 
-    /** Returns the groups that the nodes at {@code contacts} run; none if a node does not support protocol version 4. */
+    /** Returns the groups that the nodes at {@code contacts} run. */
     public CompletionStage<Set<String>> groupsOn(Collection<String> contacts) {
         return StageResults.all(contacts.stream().map(groups::directory).toList())
-                .thenApply(replies -> {
-                    List<Groups> nodes =
-                            replies.stream().flatMap(Optional::stream).toList();
-                    return nodes.stream().anyMatch(node -> node.version().isEmpty())
-                            ? Set.of()
-                            : nodes.stream()
-                                    .flatMap(node -> node.groups().stream())
-                                    .map(GroupId::value)
-                                    .collect(Collectors.toSet());
-                });
+                .thenApply(replies -> replies.stream()
+                        .flatMap(Optional::stream)
+                        .flatMap(node -> node.groups().stream())
+                        .map(GroupId::value)
+                        .collect(Collectors.toSet()));
     }
 
     /** Returns the log of each part that the nodes at {@code contacts} have in one of {@code running}, or are to have. */
@@ -129,13 +122,11 @@ public final class SplitChecks {
      * Returns the addresses of the parent's voters, by node id.
      *
      * @return empty while a group has no leader or the parent's members are changing; fails with an
-     *     {@link IllegalStateException} if a group is not upgraded, a voter is down, or a member skips data
+     *     {@link IllegalStateException} if a voter is down, or a member skips data
      */
     public CompletionStage<Optional<Map<String, String>>> membersForSplit(String firstGroup, String parent) {
         return groups.leader(firstGroup)
                 .thenCombine(groups.leaderAtItsAddress(parent), (first, status) -> {
-                    first.ifPresent(SplitChecks::requireThirdVersion);
-                    status.ifPresent(SplitChecks::requireThirdVersion);
                     first.ifPresent(SplitChecks::votersThatAreUp);
                     return first.flatMap(_ -> status)
                             .filter(leader -> !leader.configuration().isJoint()
@@ -171,14 +162,6 @@ public final class SplitChecks {
                                         + " the fields that are no longer needed with @Removed; see docs/reference/releases.md.");
                     }
                 });
-    }
-
-    private static void requireThirdVersion(GroupStatus leader) {
-        if (leader.configuration().version() < ProtocolVersion.THIRD) {
-            throw new IllegalStateException("A split needs protocol version 3, but group " + leader.group()
-                    + " uses version " + leader.configuration().version()
-                    + ". Update all nodes, then run \"uitto upgrade\"; see docs/operate/upgrade.md.");
-        }
     }
 
     private static Map<String, String> votersThatAreUp(GroupStatus leader) {

@@ -17,11 +17,10 @@ import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.log.GroupId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.node.GroupDirectory.Groups;
 
 /**
- * Takes a {@link Census}, with the requests that each node's protocol version permits. A missing reply is a finding, not a failure. Each
+ * Takes a {@link Census}. A missing reply is a finding, not a failure. Each
  * timeout applies to one of a few rounds of requests. Thread-safe.
  */
 public record CensusTaker(ActorSystem<?> system, NodeRequests requests) {
@@ -52,25 +51,24 @@ public record CensusTaker(ActorSystem<?> system, NodeRequests requests) {
                         scope.readsJournals() ? askJournals(census, scope, timeout) : completedFuture(census));
     }
 
-    /** Returns a node's setting {@code uitto.cluster}; empty if its release does not report it. Fails without a reply. */
+    /** Returns a node's setting {@code uitto.cluster}; empty while it is starting. Fails without a reply. */
     public CompletionStage<Optional<String>> clusterName(String address, Duration timeout) {
         return directory(address, CensusScope.ALL, timeout)
-                .thenCompose(directory -> directory.version().orElse(0) >= ProtocolVersion.SIXTH
-                                || directory.groups().isEmpty()
-                        ? completedFuture(directory.version().orElse(0))
-                        : requests.status(directory.groups().getFirst(), address, false, timeout)
-                                .thenApply(status -> status.group().version()))
-                .thenCompose(supported -> clusterName(address, supported, timeout));
+                .thenCompose(directory -> directory.groups().isEmpty() && versionIn(directory) == NodeCensus.NO_VERSION
+                        ? completedFuture(Optional.empty())
+                        : runningClusterName(address, timeout));
     }
 
-    /** Like {@link #clusterName(String, Duration)}, for a node that has declared the version that it supports. */
-    public CompletionStage<Optional<String>> clusterName(String address, int supportedVersion, Duration timeout) {
-        return supportedVersion < ProtocolVersion.SIXTH
-                ? completedFuture(Optional.empty())
-                : requests.clusterName(address, timeout).thenApply(Optional::of);
+    /** Like {@link #clusterName}, for a node that is known to run a replica. */
+    public CompletionStage<Optional<String>> runningClusterName(String address, Duration timeout) {
+        return requests.clusterName(address, timeout).thenApply(Optional::of);
     }
 
-    /** Returns the groups that a node stores and has not started; empty if it cannot list them all. It must use protocol version 5. Fails without a reply. */
+    private static int versionIn(Groups directory) {
+        return directory.version().orElse(NodeCensus.NO_VERSION);
+    }
+
+    /** Returns the groups that a node stores and has not started; empty if it cannot list them all.  Fails without a reply. */
     public CompletionStage<Optional<List<GroupId>>> unstartedGroups(String address, Duration timeout) {
         return requests.storedGroups(address, List.of(), true, timeout)
                 .thenApply(stored ->
@@ -92,14 +90,10 @@ public record CensusTaker(ActorSystem<?> system, NodeRequests requests) {
                         : VERSION_RETRY.until(system, () -> requests.directory(address, timeout), isFinal));
     }
 
-    /** A release before 0.4 reports its version only in the status of a replica, so the first one is asked whatever the scope. */
     private CompletionStage<NodeCensus> askReplicas(
             String address, Groups directory, CensusScope scope, Duration timeout) {
         List<GroupId> started = directory.groups();
-        List<GroupId> asked = started.stream()
-                .filter(group ->
-                        scope.covers(group) || (directory.version().isEmpty() && group.equals(started.getFirst())))
-                .toList();
+        List<GroupId> asked = started.stream().filter(scope::covers).toList();
         return StageResults.successful(asked, group -> requests.status(group, address, false, timeout))
                 .thenApply(statuses -> {
                     GroupCopy notAsked = GroupCopy.unknown(Uncertainty.NOT_ASKED);
@@ -107,14 +101,7 @@ public record CensusTaker(ActorSystem<?> system, NodeRequests requests) {
                     started.forEach(group -> copies.put(group, notAsked));
                     asked.forEach(group -> copies.put(group, GroupCopy.unknown(Uncertainty.REPLICA_UNRESPONSIVE)));
                     statuses.forEach((group, status) -> copies.put(group, GroupCopy.of(status)));
-                    int version = directory
-                            .version()
-                            .orElseGet(() -> statuses.values().stream()
-                                    .mapToInt(status ->
-                                            status.group().configuration().version())
-                                    .max()
-                                    .orElse(started.isEmpty() ? ProtocolVersion.FIRST : NodeCensus.NO_VERSION));
-                    return new NodeCensus(address, version, new TreeSet<>(started), copies, notAsked);
+                    return new NodeCensus(address, versionIn(directory), new TreeSet<>(started), copies, notAsked);
                 });
     }
 
@@ -129,9 +116,8 @@ public record CensusTaker(ActorSystem<?> system, NodeRequests requests) {
     private CompletionStage<NodeCensus> askJournal(NodeCensus node, CensusScope scope, Duration timeout) {
         if (!node.isResponsive()) {
             return completedFuture(node);
-        } else if (Math.max(node.version(), scope.knownVersion()) < ProtocolVersion.FIFTH) {
-            return completedFuture(node.withOthers(
-                    GroupCopy.unknown(node.isStarting() ? Uncertainty.NODE_STARTING : Uncertainty.OLD_VERSION)));
+        } else if (node.isStarting() && !scope.asksStartingNodes()) {
+            return completedFuture(node.withOthers(GroupCopy.unknown(Uncertainty.NODE_STARTING)));
         }
         List<GroupId> named = scope.named().stream()
                 .filter(group -> !node.started().contains(group))

@@ -6,7 +6,6 @@ public enum Uncertainty {
     REPLICA_UNRESPONSIVE("has a replica that does not respond"),
     NODE_STARTING("is still starting"),
     JOURNAL_UNRESPONSIVE("has not read its journal in time"),
-    OLD_VERSION("reports its stored groups only from protocol version 5"),
     JOURNAL_CANNOT_LIST("cannot list all groups in its journal"),
     NOT_ASKED("was not asked");
 

@@ -10,6 +10,7 @@ import java.util.ServiceLoader;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -40,7 +41,6 @@ import org.uitto.node.ClusterClock;
 import org.uitto.node.internal.ArteryRemoting;
 import org.uitto.node.internal.Remoting;
 import org.uitto.pieces.LargeMessages;
-import org.uitto.pieces.MessageBatching;
 import org.uitto.platform.Platform;
 import org.uitto.reach.Lookout;
 import org.uitto.reach.Misaddressed;
@@ -57,6 +57,10 @@ import org.uitto.tls.internal.operator.OperatorGateway;
 
 /** The environment of a node or client that has an actor system of its own. */
 public final class ActorSystemEnvironment implements NodeEnvironment {
+    /** The first number is random, so that another process is unlikely to use the same. It leaves room for 100 million in nine digits. */
+    private static final AtomicInteger NEXT_INCARNATION =
+            new AtomicInteger(1 + new SecureRandom().nextInt(900_000_000));
+
     private final ActorSystem<?> system;
     private final UittoSettings settings;
     private final NodeRegistry registry;
@@ -144,7 +148,7 @@ public final class ActorSystemEnvironment implements NodeEnvironment {
 
     @Override
     public int nextIncarnation() {
-        return MessageBatching.get(system).nextIncarnation(criticalActors::add);
+        return NEXT_INCARNATION.getAndIncrement();
     }
 
     @Override

@@ -53,12 +53,12 @@ public final class ClusterNameCheck {
 
     /** See {@link org.uitto.role.internal.PeerTransport#admits}. */
     boolean admits(PeerEnvelope envelope, Runnable redeliver) {
-        int version = envelope.senderInfo().version();
         Optional<String> sender = senderOf(envelope);
-        if (version < ProtocolVersion.SIXTH || sender.isEmpty() || isAdmitted(sender.get())) {
+        // A greeting declares no version. The messages of an unsupported release are dropped later.
+        if (envelope.senderInfo().version() < ProtocolVersion.OLDEST || sender.isEmpty() || isAdmitted(sender.get())) {
             return true;
         }
-        check(sender.get(), () -> census.clusterName(sender.get(), version, TIMEOUT), redeliver);
+        check(sender.get(), () -> census.runningClusterName(sender.get(), TIMEOUT), redeliver);
         return false;
     }
 

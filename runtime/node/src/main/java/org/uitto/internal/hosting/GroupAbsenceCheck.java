@@ -13,12 +13,11 @@ import org.uitto.internal.census.CensusScope;
 import org.uitto.internal.census.CensusTaker;
 import org.uitto.internal.census.GroupCopy;
 import org.uitto.internal.census.NodeCensus;
-import org.uitto.internal.census.Uncertainty;
 import org.uitto.log.GroupId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.node.Contact;
 
-/** Confirms, before a bootstrap, that other nodes have no log of a group, and learns which protocol version they accept for it. Before version 5, it sees only the logs of running replicas. Thread-safe. */
+/** Confirms, before a bootstrap, that other nodes have no log of a group, and learns which protocol version they accept for it.  Thread-safe. */
 final class GroupAbsenceCheck {
     /** Allows no resend, because a lost request shows that the node may have only just started. */
     private static final Duration TIMEOUT = AdminClient.MIN_RESEND_INTERVAL;
@@ -77,10 +76,8 @@ final class GroupAbsenceCheck {
         GroupCopy copy = node.copyOf(group);
         boolean isAbsent = switch (copy.presence()) {
             case RUNNING -> GroupCopy.isEmpty(copy.replica());
-            case LOADING, STORED -> false;
+            case LOADING, STORED, UNKNOWN -> false;
             case ABSENT -> true;
-            // Waiting for a better reply would prevent all new groups until the cluster is upgraded.
-            case UNKNOWN -> copy.reason() == Uncertainty.OLD_VERSION;
         };
         return isAbsent ? node.version() : ClusterVersion.PENDING;
     }

@@ -27,7 +27,6 @@ import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.admin.GetClusterName;
 import org.uitto.internal.settings.UittoSettings;
-import org.uitto.node.Members;
 import org.uitto.node.internal.Remoting;
 import scala.collection.immutable.IndexedSeq;
 
@@ -113,17 +112,12 @@ final class NamedClusterRemoting implements Remoting {
         return admitted.contains(node) ? completedFuture(true) : nameOf(node).thenApply(name -> onName(node, name));
     }
 
-    /** A node whose directory of groups runs, but not the actor for its name, is older than Uitto 0.6. It cannot be checked. */
     private CompletionStage<String> nameOf(Address node) {
         return exists(node, GetClusterName.ACTOR)
                 .thenCompose(canReport -> canReport
                         ? askName(node)
-                        : exists(node, Members.GROUPS)
-                                .thenCompose(hasStarted -> hasStarted
-                                        ? exists(node, GetClusterName.ACTOR)
-                                                .thenCompose(canNow -> canNow ? askName(node) : completedFuture(own))
-                                        : CompletableFuture.failedStage(
-                                                new IllegalStateException(node + " is starting, or is no node"))));
+                        : CompletableFuture.failedStage(
+                                new IllegalStateException(node + " is starting, or is no node")));
     }
 
     private CompletionStage<Boolean> exists(Address node, String actor) {

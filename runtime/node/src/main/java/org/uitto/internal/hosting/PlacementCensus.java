@@ -9,7 +9,6 @@ import java.util.stream.Collectors;
 import org.uitto.internal.census.Census;
 import org.uitto.internal.census.NodeCensus;
 import org.uitto.log.GroupId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.node.ReplicaAddress;
 import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.ReplicaStatus;
@@ -22,8 +21,6 @@ import org.uitto.role.GroupStatus;
  * @param cannotHave tells whether the node at an address, which has not replied, is known to lack a group
  */
 public record PlacementCensus(Census census, BiPredicate<String, GroupId> cannotHave) {
-    private static final String UPGRADE =
-            ". Update all nodes, then run \"uitto upgrade\". Or give the type \"none\" in uitto.entities.shared-log-by-type";
 
     public static boolean isLog(GroupId group) {
         return SharedLog.mayBeLog(group);
@@ -38,7 +35,7 @@ public record PlacementCensus(Census census, BiPredicate<String, GroupId> cannot
 
     public static List<GroupId> logsOn(NodeCensus node) {
         return node.copies().keySet().stream()
-                .filter(group -> node.version() >= ProtocolVersion.SEVENTH && isLog(group))
+                .filter(group -> !node.isStarting() && isLog(group))
                 .toList();
     }
 
@@ -82,12 +79,9 @@ public record PlacementCensus(Census census, BiPredicate<String, GroupId> cannot
     /** Returns why no log may be started yet. */
     public Optional<String> obstacleToStart() {
         return census.responsive().stream()
-                .filter(node -> node.version() < ProtocolVersion.SEVENTH)
+                .filter(NodeCensus::isStarting)
                 .findFirst()
-                .map(node -> node.isStarting()
-                        ? "the node at " + node.address() + " is starting"
-                        : "a shared log needs protocol version 7, and the node at " + node.address() + " uses version "
-                                + node.version() + UPGRADE);
+                .map(node -> "the node at " + node.address() + " is starting");
     }
 
     /** Returns why {@code log} must not add {@code type} yet. The census shows that it may only if it has read the journals. */
@@ -101,11 +95,7 @@ public record PlacementCensus(Census census, BiPredicate<String, GroupId> cannot
         return census.nodes().values().stream()
                 .flatMap(node -> obstacleOn(node, type, log, members.contains(node.address())).stream())
                 .findFirst()
-                .or(() -> leader.isEmpty() ? Optional.of(log + " has no leader") : Optional.empty())
-                .or(() -> leader.map(status -> status.configuration().version())
-                        .filter(version -> version < ProtocolVersion.SEVENTH)
-                        .map(version -> "a shared log needs protocol version 7, and " + log + " uses version " + version
-                                + UPGRADE));
+                .or(() -> leader.isEmpty() ? Optional.of(log + " has no leader") : Optional.empty());
     }
 
     private Optional<String> obstacleOn(NodeCensus node, GroupId type, GroupId log, boolean isMember) {

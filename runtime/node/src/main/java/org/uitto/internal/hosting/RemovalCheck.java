@@ -21,7 +21,6 @@ import org.uitto.log.GroupId;
 import org.uitto.log.Lineage;
 import org.uitto.log.LogPosition;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.log.internal.LogView;
 import org.uitto.log.internal.Tombstone;
 import org.uitto.replicated.internal.compatibility.OlderPeers;
@@ -156,7 +155,6 @@ final class RemovalCheck implements RoleObserver {
     private boolean excludes(GroupStatus leader, Candidate own) {
         Configuration members = leader.configuration();
         return !members.isMember(self)
-                && members.version() >= ProtocolVersion.FOURTH
                 && leader.configurationIndex() <= leader.commitIndex()
                 && leader.lastLog().compareTo(own.last()) >= 0
                 && leader.peers().stream()

@@ -284,8 +284,7 @@ final class ReplicaFactory {
             localContacts.put(group, contacts);
             localHistories.put(group, localHistory);
             proxies.contactsOf(group).setLocalHistory(localHistory);
-            version.whenAtLeast(
-                    ProtocolVersion.SECOND, () -> KryoCodec.get(system).describeMessages());
+            KryoCodec.get(system).describeMessages();
             ReplicaSetup setup = new ReplicaSetup(
                     self,
                     settings.replica(),

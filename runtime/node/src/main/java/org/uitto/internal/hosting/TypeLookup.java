@@ -24,8 +24,8 @@ import org.uitto.concurrent.internal.StageResults;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.admin.Deadline;
 import org.uitto.internal.admin.TypePlaces;
+import org.uitto.internal.census.NodeCensus;
 import org.uitto.log.GroupId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.role.GroupStatus;
 
@@ -107,10 +107,10 @@ public final class TypeLookup {
         }
     }
 
-    /** Before an upgrade, a node reports an earlier version, but one that runs a log understands the request. */
+    /** A node that is starting is asked only if it runs a log. */
     private CompletionStage<TypePlaces> reasonsAt(String contact) {
         return admin.directory(contact, INTERVAL)
-                .thenCompose(node -> (node.version().orElse(0) >= ProtocolVersion.SEVENTH
+                .thenCompose(node -> (node.version().orElse(NodeCensus.NO_VERSION) != NodeCensus.NO_VERSION
                                         || node.groups().stream().anyMatch(PlacementCensus::isLog)
                                 ? ask(contact, INTERVAL)
                                 : completedFuture(TypePlaces.NONE))
@@ -125,7 +125,7 @@ public final class TypeLookup {
                 });
     }
 
-    /** Returns why new types wait on the nodes at these addresses, which must support protocol version 7. */
+    /** Returns why new types wait on the nodes at these addresses. */
     public CompletionStage<SortedMap<GroupId, String>> waitingAt(Collection<String> nodes, Duration timeout) {
         return StageResults.successful(nodes, contact -> ask(contact, timeout))
                 .thenApply(replies -> waitingIn(replies.values()));
@@ -138,10 +138,10 @@ public final class TypeLookup {
         return waiting;
     }
 
-    /** Asks the node at {@code contact}, of any release, and adds its parts to the aliases. */
+    /** Asks the node at {@code contact}, unless it is starting, and adds its parts to the aliases. */
     public CompletionStage<TypePlaces> placesAt(String contact, Duration timeout) {
         return admin.version(contact, timeout)
-                .thenCompose(version -> version.orElse(0) < ProtocolVersion.SEVENTH
+                .thenCompose(version -> version.orElse(NodeCensus.NO_VERSION) == NodeCensus.NO_VERSION
                         ? completedFuture(TypePlaces.NONE)
                         : ask(contact, timeout));
     }

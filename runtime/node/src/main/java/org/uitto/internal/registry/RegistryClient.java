@@ -21,6 +21,7 @@ import org.uitto.balance.NodesStatus;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.internal.admin.AdminClient;
 import org.uitto.internal.admin.KnownNonMembership.LedGroup;
+import org.uitto.internal.census.NodeCensus;
 import org.uitto.internal.registry.RegistryMessage.GetReplicas;
 import org.uitto.internal.registry.RegistryMessage.NodeReport;
 import org.uitto.internal.registry.RegistryMessage.Ping;
@@ -30,10 +31,9 @@ import org.uitto.internal.registry.RegistryMessage.Updated;
 import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.tls.internal.operator.OperatorRefusedException;
 
-/** Sends {@link RegistryMessage}s, and only to nodes that use protocol version 4. Thread-safe. */
+/** Sends {@link RegistryMessage}s. Thread-safe. */
 public final class RegistryClient implements ClusterNodes {
     /** The timeout of the requests that nodes and clients send by themselves. */
     public static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -57,13 +57,14 @@ public final class RegistryClient implements ClusterNodes {
         return admin.pathOf(RegistryMessage.ACTOR, address);
     }
 
-    /** Returns the report of a node; empty if it replies, but does not use version 4. */
+    /** Returns the report of a node; empty if it replies, but is still starting. */
     public CompletionStage<Optional<NodeReport>> ping(String address, long fingerprint, Duration timeout) {
-        CompletionStage<Boolean> isSupported = replying.contains(address)
+        CompletionStage<Boolean> hasStarted = replying.contains(address)
                 ? completedFuture(true)
-                : admin.version(address, timeout).thenApply(version -> version.orElse(0) >= ProtocolVersion.FOURTH);
-        return isSupported
-                .thenCompose(supported -> supported
+                : admin.version(address, timeout)
+                        .thenApply(version -> version.orElse(NodeCensus.NO_VERSION) != NodeCensus.NO_VERSION);
+        return hasStarted
+                .thenCompose(started -> started
                         ? admin.query(
                                         path(address),
                                         NodeReport.class,
@@ -109,7 +110,7 @@ public final class RegistryClient implements ClusterNodes {
                 });
     }
 
-    /** Returns the groups that a node leads; none if it does not use version 4. */
+    /** Returns the groups that a node leads; none while it is starting. */
     public CompletionStage<List<LedGroup>> ledGroups(String address, Duration timeout) {
         if (!settings.repair().monitorsNodes()) {
             return completedFuture(List.of());
@@ -127,10 +128,10 @@ public final class RegistryClient implements ClusterNodes {
                         .toList());
     }
 
-    /** Returns the groups that a node stores and has not started; empty if it does not use version 7, or cannot list them all. */
+    /** Returns the groups that a node stores and has not started; empty if it is starting, or cannot list them all. */
     CompletionStage<Optional<List<GroupId>>> unstartedGroups(String address) {
         return admin.version(address, TIMEOUT)
-                .thenCompose(version -> version.orElse(0) < ProtocolVersion.SEVENTH
+                .thenCompose(version -> version.orElse(NodeCensus.NO_VERSION) == NodeCensus.NO_VERSION
                         ? completedFuture(Optional.empty())
                         : admin.census().unstartedGroups(address, TIMEOUT));
     }
@@ -273,9 +274,7 @@ public final class RegistryClient implements ClusterNodes {
         return reports(registry.contacts(), timeout)
                 .thenCompose(reports -> {
                     Map<NodeId, String> up = statusOf(reports)
-                            .orElseThrow(
-                                    () -> new IllegalStateException(
-                                            "No node replied that uses protocol version 4. Check the contact points, or run \"upgrade\"."))
+                            .orElseThrow(() -> new IllegalStateException("No node replied. Check the contact points."))
                             .nodes()
                             .stream()
                             .filter(NodesStatus.Node::isResponsive)

@@ -26,7 +26,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.uitto.balance.Balancing;
-import org.uitto.balance.NodesStatus.State;
+import org.uitto.internal.census.NodeCensus;
 import org.uitto.internal.hosting.LocalReplicaRunner;
 import org.uitto.internal.hosting.NodeEnvironment;
 import org.uitto.internal.registry.NodeRecord;
@@ -34,7 +34,6 @@ import org.uitto.internal.registry.NodeRegistry;
 import org.uitto.internal.registry.Registry;
 import org.uitto.internal.registry.RegistryClient;
 import org.uitto.internal.registry.RegistryMessage;
-import org.uitto.internal.registry.RegistryMessage.Activity;
 import org.uitto.internal.registry.RegistryMessage.GetReplicas;
 import org.uitto.internal.registry.RegistryMessage.NodeReport;
 import org.uitto.internal.registry.RegistryMessage.NodeState;
@@ -48,7 +47,6 @@ import org.uitto.internal.settings.UittoSettings;
 import org.uitto.log.GroupId;
 import org.uitto.log.Lineage;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.node.ReplicaAddress;
 import org.uitto.tls.internal.operator.OperatorAccess;
 
@@ -140,21 +138,16 @@ public final class NodeMonitor extends AbstractBehavior<Object> {
     }
 
     private void onRound() {
-        int version = registry.isLoaded() ? hosting.protocolVersion() : 0;
-        if (version >= ProtocolVersion.FOURTH) {
+        if (registry.isLoaded() && hosting.protocolVersion() != NodeCensus.NO_VERSION) {
             List<ReplicaSummary> replicas = replicas(Optional.empty()).toList();
             updateState(replicas);
             detector.onRound();
             detector.onReport(report(registry.fingerprint()));
             pingAll(replicas);
-            if (version >= ProtocolVersion.SEVENTH) {
-                updateInventory();
-            }
+            updateInventory();
             if (first().orElseThrow().node().equals(self)) {
                 coordinator.onRound();
             }
-        } else if (version > 0) {
-            coordinator.report(new Activity(State.STOPPED, "It needs protocol version 4. Run \"upgrade\"."));
         }
         NodeReport own = report(registry.fingerprint());
         registry.publish(own.status(registry.value(), own.responsive()));

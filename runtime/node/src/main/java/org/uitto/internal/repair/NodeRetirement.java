@@ -16,7 +16,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -39,7 +38,6 @@ import org.uitto.internal.repair.RepairPolicy.Plan;
 import org.uitto.internal.repair.RepairPolicy.Step;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.platform.Platform;
 
 /**
@@ -153,9 +151,8 @@ public final class NodeRetirement {
     }
 
     private void requireKnownNodes() {
-        if (versionsOf(reports.keySet()).noneMatch(version -> version >= ProtocolVersion.FIFTH)) {
-            throw new IllegalStateException(
-                    "No node replied that uses protocol version 5. Check the contact points, or run \"upgrade\".");
+        if (reports.isEmpty()) {
+            throw new IllegalStateException("No node replied. Check the contact points.");
         }
         for (NodeId node : leaving) {
             if (!known.nodes().containsKey(node)) {
@@ -163,10 +160,6 @@ public final class NodeRetirement {
                         + known.current().map(NodeRecord::id).toList() + ".");
             }
         }
-    }
-
-    private Stream<Integer> versionsOf(Collection<String> addresses) {
-        return census(addresses, CensusScope.NODES).nodes().values().stream().map(NodeCensus::version);
     }
 
     /** Returns the reason why the nodes cannot be stopped yet; empty if they can. */
@@ -179,9 +172,6 @@ public final class NodeRetirement {
         Plan plan = new RepairPolicy(nodes, GroupSurvey.of(replicas), 1, Duration.ZERO).drain(leaving);
         if (plan.activity().state() == State.STOPPED) {
             return plan.activity().reason();
-        } else if (!isStarted
-                && versionsOf(addressesOf(responsive(nodes))).anyMatch(version -> version < ProtocolVersion.FIFTH)) {
-            return "Not all nodes use protocol version 5. Run \"upgrade\".";
         }
         Optional<String> unmovable = responsive(nodes).stream()
                 .filter(node -> leaving.contains(node.id()))
@@ -214,7 +204,7 @@ public final class NodeRetirement {
                 summaries.forEach(replica -> (host.equals(node.id()) ? own : elsewhere).add(replica.group())));
         elsewhere.removeAll(own);
         String address = node.record().address();
-        CensusScope scope = CensusScope.ALL.naming(elsewhere).withKnownVersion(ProtocolVersion.FIFTH);
+        CensusScope scope = CensusScope.ALL.naming(elsewhere).withStartingNodes();
         return NodeRetirementRules.unmovableData(
                 node.id(), census(List.of(address), scope).node(address), own, elsewhere);
     }

@@ -10,7 +10,6 @@ import org.uitto.internal.census.NodeCensus;
 import org.uitto.internal.census.Uncertainty;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.shared.SharedLog;
 import org.uitto.role.GroupStatus;
 
@@ -71,11 +70,8 @@ final class NodeRetirementRules {
                 .anyMatch(group -> SliceOwners.typeOf(group.value()).isPresent() || SharedLog.mayBeLog(group));
     }
 
-    /** Returns whether a retiring node has yet to delete data. One of Uitto 0.5 keeps that of its single actors. */
+    /** Returns whether a retiring node has yet to delete data.  */
     static boolean isDeleting(NodeCensus node) {
-        boolean keepsActors = node.replicas().stream().anyMatch(replica -> replica.version() <= ProtocolVersion.FIFTH);
-        return keepsActors
-                ? mayHaveEntities(node)
-                : !node.groups(GroupCopy::mayHaveData).isEmpty();
+        return !node.groups(GroupCopy::mayHaveData).isEmpty();
     }
 }

@@ -22,7 +22,6 @@ import org.uitto.internal.census.Census;
 import org.uitto.internal.census.CensusScope;
 import org.uitto.internal.census.Retry;
 import org.uitto.log.GroupId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ErasureStatus;
 import org.uitto.replicated.internal.shared.LogCommand;
 import org.uitto.replicated.internal.shared.LogCommand.PartNames;
@@ -45,9 +44,7 @@ record PartRetirement(
     /** Returns the catalog of each shared log that runs. */
     CompletionStage<Map<GroupId, PartNames>> catalogs(Census cluster) {
         List<GroupId> candidates = cluster.started().stream()
-                .filter(group -> SharedLog.mayBeLog(group)
-                        && !group.equals(name)
-                        && cluster.leaderOf(group).orElseThrow().configuration().version() >= ProtocolVersion.SEVENTH)
+                .filter(group -> SharedLog.mayBeLog(group) && !group.equals(name))
                 .toList();
         return StageResults.byKey(candidates, log -> CatalogQuery.read(system, proxies.apply(log), timeout))
                 .thenApply(replies -> {
@@ -62,26 +59,20 @@ record PartRetirement(
         if (!cluster.started().contains(name)) {
             return CompletableFuture.completedFuture(cluster);
         }
-        boolean hasCatalog =
-                cluster.leaderOf(name).orElseThrow().configuration().version() >= ProtocolVersion.SEVENTH;
-        return (hasCatalog
-                        ? CatalogQuery.read(system, proxies.apply(name), timeout)
-                        : CompletableFuture.completedFuture(Optional.<PartNames>empty()))
-                .thenAccept(catalog -> {
-                    if (catalog.isEmpty()) {
-                        throw new IllegalStateException(
-                                "A node still hosts " + name + ". First deploy a release without it to all nodes.");
-                    } else if (!catalog.get().parts().isEmpty()) {
-                        throw new IllegalStateException(
-                                name + " has " + catalog.get().parts() + ". Retire the types of the log one by one.");
-                    }
-                });
+        return CatalogQuery.read(system, proxies.apply(name), timeout).thenAccept(catalog -> {
+            if (catalog.isEmpty()) {
+                throw new IllegalStateException(
+                        "A node still hosts " + name + ". First deploy a release without it to all nodes.");
+            } else if (!catalog.get().parts().isEmpty()) {
+                throw new IllegalStateException(
+                        name + " has " + catalog.get().parts() + ". Retire the types of the log one by one.");
+            }
+        });
     }
 
     /** Fails if the type may be in a log that no node runs. Nodes run their logs only with an entity type. */
     CompletionStage<?> requireRunningLogs(Census cluster) {
-        if (SliceOwners.typeOf(name.value()).isEmpty()
-                || cluster.responsive().stream().allMatch(node -> node.version() < ProtocolVersion.SEVENTH)) {
+        if (SliceOwners.typeOf(name.value()).isEmpty()) {
             return CompletableFuture.completedFuture(cluster);
         }
         return search.adminClient()

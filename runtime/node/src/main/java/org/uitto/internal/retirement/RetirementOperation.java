@@ -31,7 +31,6 @@ import org.uitto.internal.retirement.RetirementMessage.Report;
 import org.uitto.internal.retirement.RetirementMessage.Retire;
 import org.uitto.internal.retirement.RetirementMessage.Step;
 import org.uitto.log.GroupId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ErasureStatus;
 import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.Retirement;
@@ -158,9 +157,6 @@ public record RetirementOperation(
                     + ". First deploy a release without it to all nodes.");
         } else if (node.isStarting()) {
             return Optional.of(Uncertainty.NODE_STARTING.describe(node.address()) + ". Retry.");
-        } else if (node.version() < ProtocolVersion.FIFTH) {
-            return Optional.of("Retiring needs protocol version 5, which the node at " + node.address()
-                    + " does not use. Update all nodes, then run \"upgrade\"; see docs/operate/upgrade.md.");
         }
         return Optional.empty();
     }

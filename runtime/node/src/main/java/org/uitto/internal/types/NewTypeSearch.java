@@ -97,7 +97,7 @@ final class NewTypeSearch {
         asked.forEach(placed -> named.add(placed.log()));
         Set<String> nodes = new TreeSet<>(environment.registry().contacts());
         nodes.add(environment.settings().self().orElseThrow().toString());
-        CensusScope scope = isComplete ? CensusScope.ALL : new CensusScope(false, named, false, 0);
+        CensusScope scope = isComplete ? CensusScope.ALL : new CensusScope(false, named, false, false);
         CompletionStage<Census> first = census.take(nodes, Census::currentMemberAddresses, scope, CENSUS_TIMEOUT);
         placement.await(
                 first.thenCompose(found -> {

@@ -53,7 +53,7 @@ class CensusTest {
     private static final class Node implements NodeRequests {
         final Map<GroupId, Optional<Role>> started = new TreeMap<>();
         final Set<GroupId> stored = new TreeSet<>();
-        OptionalInt version = OptionalInt.of(ProtocolVersion.FIFTH);
+        OptionalInt version = OptionalInt.of(ProtocolVersion.PRESENT);
         boolean canList = true;
         Runnable onJournalRequest = () -> {};
         int journalRequestCount;
@@ -70,7 +70,7 @@ class CensusTest {
                 GroupId group, String address, boolean withDigest, Duration timeout) {
             Configuration members = Configuration.of(
                             Map.of(new NodeId("a"), Member.at("a:1"), new NodeId("b"), Member.at("b:1")))
-                    .speaking(2);
+                    .speaking(ProtocolVersion.PRESENT);
             return completedFuture(started.getOrDefault(group, Optional.empty()))
                     .thenApply(role -> ReplicaStatus.of(
                             new GroupStatus(
@@ -89,7 +89,7 @@ class CensusTest {
                                     Optional.empty(),
                                     false,
                                     Optional.empty(),
-                                    ProtocolVersion.FIRST,
+                                    ProtocolVersion.PRESENT,
                                     false),
                             0));
         }
@@ -193,18 +193,6 @@ class CensusTest {
                 .map(take(CensusScope.ALL).node("a:1")::copyOf)
                 .allMatch(GroupCopy::mayHaveData));
         assertEquals(node.stored, take(CensusScope.ALL.naming(node.stored)).storedOnly());
-    }
-
-    @Test
-    void anOlderNodeGetsNoNewerRequestAndCountsWithTheVersionOfItsGroup() {
-        node.version = OptionalInt.empty();
-        node.started.put(ONE, Optional.of(Role.LEADER));
-
-        assertEquals("RUNNING OLD_VERSION OLD_VERSION", findings(CensusScope.ALL));
-        assertEquals(2, take(CensusScope.of(TWO)).node("a:1").version());
-        assertEquals(0, node.journalRequestCount);
-        assertEquals(
-                Optional.empty(), join(new CensusTaker(KIT.system(), node).clusterName("a:1", Duration.ofSeconds(1))));
     }
 
     @Test

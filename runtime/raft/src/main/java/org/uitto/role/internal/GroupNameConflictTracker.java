@@ -9,7 +9,6 @@ import org.uitto.core.PeerMessage;
 import org.uitto.core.PeerMessage.HelloReply;
 import org.uitto.log.GroupIdentity;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.log.StorageId;
 import org.uitto.log.internal.NodeIncarnation;
 import org.uitto.role.internal.RaftInput.PeerEnvelope;
@@ -22,9 +21,6 @@ import org.uitto.role.internal.RaftInput.PeerEnvelope;
  * working group is not made unready by a smaller one. No node is halted. Owned by one actor; not thread-safe.
  */
 final class GroupNameConflictTracker {
-
-    /** The weight of a group whose leader is too old to send notices. */
-    private static final int UNKNOWN_WEIGHT = Integer.MAX_VALUE;
 
     private record Sighting(NodeId node, String address, GroupIdentity group, int weight, long atNanos) {}
 
@@ -66,9 +62,6 @@ final class GroupNameConflictTracker {
         int weight = before == null ? 0 : before.weight();
         if (isNotice(envelope)) {
             weight = (int) (((HelloReply) envelope.message()).known().value() - 1);
-        } else if (ForeignGroupFilter.isLeaderMessage(envelope.message())
-                && envelope.senderInfo().version() < ProtocolVersion.THIRD) {
-            weight = UNKNOWN_WEIGHT;
         }
         sightings.put(node, new Sighting(node, addressOf(envelope), group, weight, nowNanos));
         return before == null;

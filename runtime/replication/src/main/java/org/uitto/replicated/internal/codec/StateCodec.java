@@ -56,18 +56,16 @@ public final class StateCodec {
      * Passes the raw bytes of a possibly large value to {@code chunks}. Serializers other than Uitto's produce a single
      * chunk.
      *
-     * @param isOfAnySize whether it may exceed the maximum message size
      * @return the schemas of its classes
      */
-    public ClassShapes writeChunked(Object value, boolean isOfAnySize, Consumer<ByteString> chunks)
-            throws CodecException {
+    public ClassShapes writeChunked(Object value, Consumer<ByteString> chunks) throws CodecException {
         if (value instanceof Composite composite) {
             return composite.write(this, chunks);
         }
         try {
             Serializer serializer = codec.serializerFor(value);
             if (serializer instanceof KryoSerializer) {
-                return isOfAnySize ? largeObjects.write(value, chunks) : largeObjects.writeAsMessage(value, chunks);
+                return largeObjects.write(value, chunks);
             }
             chunks.accept(ByteString.fromArrayUnsafe(
                     CanonicalForm.isActive()

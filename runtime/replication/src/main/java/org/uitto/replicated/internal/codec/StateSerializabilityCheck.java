@@ -40,7 +40,7 @@ public final class StateSerializabilityCheck {
     }
 
     /** Serializes the state at {@code index} and discards the bytes, unless that index was probed or the last probe is too recent. */
-    public void startIfDue(long index, Object state, boolean isOfAnySize, Executor executor) {
+    public void startIfDue(long index, Object state, Executor executor) {
         if (index == probedIndex || isRunning || account.pauseMillis() > 0) {
             return;
         }
@@ -50,7 +50,7 @@ public final class StateSerializabilityCheck {
             AtomicLong lengthBytes = new AtomicLong();
             try {
                 new StateCodec(new ValueCodec(system))
-                        .writeChunked(state, isOfAnySize, chunk -> lengthBytes.addAndGet(chunk.length()));
+                        .writeChunked(state, chunk -> lengthBytes.addAndGet(chunk.length()));
                 record(Optional.empty());
             } catch (CodecException e) {
                 record(Optional.of(String.valueOf(e.getMessage())));

@@ -13,9 +13,6 @@ public final class PaddedNumber {
     private static final int ACCEPTS_CHUNKS = 1;
     private static final int HAS_LINEAGE = 2;
 
-    /** Only Uitto 0.3 writes it. It implies both other flags. */
-    private static final int ACCEPTS_BATCHES = 4;
-
     private final NotedNumber number;
 
     private PaddedNumber(NotedNumber number) {
@@ -77,10 +74,10 @@ public final class PaddedNumber {
     }
 
     public boolean acceptsChunks() {
-        return (number.note() & (ACCEPTS_CHUNKS | ACCEPTS_BATCHES)) != 0;
+        return (number.note() & ACCEPTS_CHUNKS) != 0;
     }
 
     public boolean hasLineage() {
-        return (number.note() & (HAS_LINEAGE | ACCEPTS_BATCHES)) != 0;
+        return (number.note() & HAS_LINEAGE) != 0;
     }
 }

@@ -142,10 +142,10 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
     }
 
     /** Records that the log was recovered and ends at {@code last}. */
-    public void onRecovered(LogPosition last, boolean mayHaveOldNodes) {
+    public void onRecovered(LogPosition last) {
         recoveredUpTo = last;
         if (applied.index() > 0 && applied.isComparable() && !budget.isOff()) { // Restored from a snapshot.
-            repair.verification().start(mayHaveOldNodes);
+            repair.verification().start();
         }
     }
 

@@ -14,10 +14,7 @@ public final class StateVerification {
     /** The longest that requests wait for the comparison, where no other replica can take them. */
     private static final Duration HOLD = Duration.ofSeconds(3);
 
-    /** The wait for a comparison in a group whose leader may be of a version that starts none when a node returns. */
-    private static final Duration WAIT_WITH_OLD_NODES = Duration.ofSeconds(10);
-
-    /** The wait otherwise: the comparisons of many groups, or of large states, queue for the node's {@link ComparisonBudget}. */
+    /** The wait for a comparison: the comparisons of many groups, or of large states, queue for the node's {@link ComparisonBudget}. */
     private static final Duration WAIT = Duration.ofMinutes(10);
 
     private final BiConsumer<Duration, StateComparisonMessage> sendLater;
@@ -31,9 +28,9 @@ public final class StateVerification {
     }
 
     /** Marks the state as unverified. */
-    void start(boolean mayHaveOldNodes) {
+    void start() {
         isPending = true;
-        sendLater.accept(mayHaveOldNodes ? WAIT_WITH_OLD_NODES : WAIT, new NotComparable());
+        sendLater.accept(WAIT, new NotComparable());
         hold();
     }
 

@@ -15,7 +15,6 @@ import org.uitto.replicated.internal.behavior.DeterminismCheck;
 import org.uitto.replicated.internal.behavior.HandlerRunner;
 import org.uitto.replicated.internal.behavior.Life;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
-import org.uitto.replicated.internal.behavior.ProtocolVersionAware;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
 import org.uitto.replicated.internal.codec.OverwriteCheck;
 import org.uitto.replicated.internal.effect.Decision;
@@ -38,9 +37,6 @@ final class ActorStateMachine<Command, Event, State> implements StateMachine<Com
     private final OverwriteCheck overwrites;
 
     ActorStateMachine(ReplicatedBehavior<Command, Event, State> own, StateMachineContext context) {
-        if (own instanceof ProtocolVersionAware aware) {
-            aware.useProtocolVersion(context.protocolVersion());
-        }
         if (own instanceof MemoryLimitAware aware) {
             aware.useMemoryLimit(context.isMemoryFull());
         }

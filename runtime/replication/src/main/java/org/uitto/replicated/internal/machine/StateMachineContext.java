@@ -10,7 +10,6 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.StoredValue;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
-import org.uitto.replicated.internal.behavior.ProtocolVersionAware;
 import org.uitto.replicated.internal.codec.CheckBudget;
 import org.uitto.replicated.internal.codec.CommandFieldCheck;
 import org.uitto.replicated.internal.codec.OverwriteCheck;
@@ -21,7 +20,7 @@ import org.uitto.replicated.internal.protocol.ErrorCode;
  * The services that a replica provides to its {@link StateMachine}.
  *
  * @param clock milliseconds since the epoch
- * @param protocolVersion the version that the group has agreed on; see {@link ProtocolVersionAware}
+ * @param protocolVersion the version that the group has agreed on
  * @param isMemoryFull whether a member of the group has reached its memory limit
  * @param hasMemoryReserve whether work that was accepted earlier may still grow the state
  * @param isStateTrusted whether the committed state is complete, and not known to have diverged
@@ -78,18 +77,6 @@ public record StateMachineContext(
     /** Reads a stored command in order to handle it. Also fails if that would violate {@code RequiresAllFields}. */
     public Object readCommand(StoredValue stored) throws NotSerializableException {
         return CommandFieldCheck.read(stored, KryoCodec.get(system));
-    }
-
-    public boolean hasThirdVersion() {
-        return protocolVersion.getAsInt() >= ProtocolVersion.THIRD;
-    }
-
-    public boolean hasFourthVersion() {
-        return protocolVersion.getAsInt() >= ProtocolVersion.FOURTH;
-    }
-
-    public boolean hasFifthVersion() {
-        return protocolVersion.getAsInt() >= ProtocolVersion.FIFTH;
     }
 
     StateMachineContext reportingTo(MutableStateCopier.@Nullable Listener listener) {

@@ -5,16 +5,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.platform.Platform;
-import org.uitto.replicated.internal.compatibility.MemoryReportBatch;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
@@ -43,7 +40,6 @@ public final class GroupMemoryLimit {
     private final ActorContext<ReplicaInput> context;
     private final Supplier<Optional<String>> leaderContact;
     private final BiConsumer<String, ReplicaInput> network;
-    private final IntSupplier agreedVersion;
     private final LongSupplier nanoTime;
     private final Runnable listener;
 
@@ -55,15 +51,13 @@ public final class GroupMemoryLimit {
     /**
      * @param leaderContact supplies the address of the leader; empty unless this node is a member that follows one
      * @param network sends a message to the replica at an address
-     * @param agreedVersion supplies the protocol version of the group
      */
     public GroupMemoryLimit(
             NodeId self,
             ActorContext<ReplicaInput> context,
             TimerScheduler<ReplicaInput> scheduler,
             Supplier<Optional<String>> leaderContact,
-            BiConsumer<String, ReplicaInput> network,
-            IntSupplier agreedVersion) {
+            BiConsumer<String, ReplicaInput> network) {
         this.self = self;
         this.heap = HeapMonitor.get(context.getSystem());
 
@@ -71,7 +65,6 @@ public final class GroupMemoryLimit {
         this.scheduler = scheduler;
         this.leaderContact = leaderContact;
         this.network = network;
-        this.agreedVersion = agreedVersion;
         this.nanoTime = Platform.of(context.getSystem())::nanoTime;
         ActorRef<ReplicaInput> replica = context.getSelf();
         this.listener = () -> replica.tell(new CheckMemory());
@@ -130,9 +123,7 @@ public final class GroupMemoryLimit {
 
     private MemoryReport ownReport() {
         Optional<String> memory = heap.reachedLimit();
-        // Older groups have nothing in the disk store, and their reports cannot name it.
-        Optional<String> disk =
-                heap.diskShortage().filter(_ -> memory.isEmpty() && agreedVersion.getAsInt() >= ProtocolVersion.FOURTH);
+        Optional<String> disk = heap.diskShortage().filter(_ -> memory.isEmpty());
         return new MemoryReport(self.value(), memory.or(() -> disk), heap.isCritical(), disk.isPresent());
     }
 
@@ -168,14 +159,7 @@ public final class GroupMemoryLimit {
         MemoryReport own = ownReport();
         if (own.limit().isPresent() || hasReported) {
             hasReported = own.limit().isPresent();
-            leaderContact
-                    .get()
-                    .ifPresent(leader -> network.accept(
-                            leader,
-                            MemoryReportBatch.encode(
-                                    own,
-                                    agreedVersion.getAsInt(),
-                                    context.getSystem().ignoreRef())));
+            leaderContact.get().ifPresent(leader -> network.accept(leader, own));
         }
         reports.values().removeIf(report -> nanoTime.getAsLong() - report.atNanos() > REPORT_LIFETIME.toNanos());
         if (isReached()) {

@@ -27,8 +27,7 @@ public record GrowthCheck(Object behavior, ActorSystem<?> system) {
         AtomicLong bytes = new AtomicLong();
         if (state != null) {
             try {
-                new StateCodec(new ValueCodec(system))
-                        .writeChunked(state, true, chunk -> bytes.addAndGet(chunk.length()));
+                new StateCodec(new ValueCodec(system)).writeChunked(state, chunk -> bytes.addAndGet(chunk.length()));
             } catch (CodecException e) {
                 throw new IllegalStateException("Cannot serialize the state: " + e.getMessage(), e);
             }

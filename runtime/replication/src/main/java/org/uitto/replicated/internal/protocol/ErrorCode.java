@@ -36,9 +36,6 @@ public enum ErrorCode {
     /** The replica lacks the view, or has disabled it. Another may serve the read. */
     VIEW_UNAVAILABLE(21),
 
-    /** The group is not upgraded, so another replica may be unable to read the query. */
-    VIEW_NEEDS_UPGRADE(22),
-
     /** The view's function has changed without a new version, so another replica may have other rows than the caller expects. */
     VIEW_CHANGED(23),
     /** The replica has disabled the view, because its function has failed. */

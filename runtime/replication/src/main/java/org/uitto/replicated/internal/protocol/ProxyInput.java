@@ -36,7 +36,7 @@ public sealed interface ProxyInput extends NoSerializationVerificationNeeded, De
      * @param acceptsChunks whether the group accepts chunked commands
      * @param lineage the lineage of the replica's log, which may be {@link Lineage#UNKNOWN}; empty if the replica or
      *     the proxy runs Uitto 0.1 or 0.2
-     * @param keyVersion the highest of the protocol versions 5, 7, 8 and 9 that the group has agreed on, or else 0. Each changes how idempotency keys are sent
+     * @param keyVersion the protocol version of the group, which decides how idempotency keys are sent; 0 if it is below 8
      */
     record LeaderInfo(
             long term,

@@ -330,9 +330,6 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
      */
     record GetErasure(String entityId, ActorRef<ErasureProgress> replyTo) implements ReplicaInput {}
 
-    /** The group now accepts chunked messages. Local only. */
-    record ChunkingEnabled() implements ReplicaInput {}
-
     /** A message of the state comparison between replicas. */
     record Comparison(StateComparisonMessage message) implements ReplicaInput {}
 }

@@ -45,7 +45,7 @@ final class FailureReporter {
             case KEY_REUSED -> new ReplicationException.IdempotencyKeyReused(failed.message());
             case ALREADY_HANDLED -> new ReplicationException.AlreadyHandled(failed.message());
             case KEY_OUTCOME_UNKNOWN -> new ReplicationException.UnknownOutcome(failed.message());
-            case READ_DELAYED, VIEW_UNAVAILABLE, VIEW_DISABLED, VIEW_NEEDS_UPGRADE, VIEW_CHANGED ->
+            case READ_DELAYED, VIEW_UNAVAILABLE, VIEW_DISABLED, VIEW_CHANGED ->
                 new ReplicationException.ViewUnavailable(failed.message(), failed.code() == ErrorCode.READ_DELAYED);
             case DUPLICATE_KEY ->
                 new ReplicationException.DuplicateKey(failed.message(), Rejection.constraintIn(failed.message()));

@@ -149,7 +149,7 @@ final class EventEndpoint {
         updatePurger();
     }
 
-    /** Called also when a part of a shared log has started or was retired, and when the log begins to defer its erasures. */
+    /** Called also when a part of a shared log has started or was retired. */
     void updatePurger() {
         if (purger != null && !applied.isDiscarded()) {
             purger.tell(new Purger.Erased(

@@ -1,12 +1,9 @@
 package org.uitto.replicated.internal.replica;
 
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.log.Lineage;
 import org.uitto.log.NodeId;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
@@ -15,40 +12,25 @@ import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetLeader;
 import org.uitto.replicated.internal.session.ReplyBatcher;
-import org.uitto.replicated.internal.state.EventAndReplySizeLimits;
 
 /** The leader as this replica knows it. Tells proxies where it is, and redirects their commands. Not thread-safe. */
 final class KnownLeader {
-    /** The protocol versions that change how proxies send idempotency keys, latest first. */
-    private static final List<Integer> KEY_VERSIONS = List.of(ProtocolVersion.NINTH, ProtocolVersion.EIGHTH);
 
     private final ReplicaSetup setup;
     private final ReplyBatcher replies;
     private final LeaderNotifier watch = new LeaderNotifier();
-    private final EventAndReplySizeLimits limits;
 
     private long term;
     private Optional<NodeId> leader = Optional.empty();
     private Lineage lineage = Lineage.UNKNOWN;
 
-    KnownLeader(ReplicaSetup setup, ReplyBatcher replies, EventAndReplySizeLimits limits) {
+    KnownLeader(ReplicaSetup setup, ReplyBatcher replies) {
         this.setup = setup;
         this.replies = replies;
-        this.limits = limits;
     }
 
-    /**
-     * Records that the group now accepts chunked messages. Notifies the proxies of that, and later of each {@link LeaderInfo#keyVersion}.
-     *
-     * @param replica runs a task on the replica's thread
-     */
-    void enableChunking(Executor replica) {
-        limits.enableChunking();
-        for (int version : KEY_VERSIONS) {
-            if (!setup.version().isAtLeast(version)) {
-                setup.version().whenAtLeast(version, () -> replica.execute(() -> watch.onUpgraded(leaderIs())));
-            }
-        }
+    /** Notifies the proxies that the group has the latest {@link LeaderInfo#keyVersion}. */
+    void onUpgraded() {
         watch.onUpgraded(leaderIs());
     }
 
@@ -115,11 +97,8 @@ final class KnownLeader {
                 term,
                 leader.flatMap(setup.contactOf()),
                 setup.contacts().get(),
-                limits.isChunkingEnabled(),
+                true,
                 Optional.of(lineage),
-                KEY_VERSIONS.stream()
-                        .filter(setup.version()::isAtLeast)
-                        .findFirst()
-                        .orElse(0));
+                setup.version().get());
     }
 }

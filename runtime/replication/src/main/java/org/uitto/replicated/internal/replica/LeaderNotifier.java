@@ -6,8 +6,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.log.Lineage;
-import org.uitto.log.ProtocolVersion;
-import org.uitto.replicated.internal.compatibility.OlderPeers;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
 
@@ -48,13 +46,11 @@ final class LeaderNotifier {
         }
     }
 
-    /** Notifies the proxies that the group has a later protocol version. */
+    /** Notifies the proxies that the group has protocol version 9. */
     void onUpgraded(LeaderInfo info) {
-        isUpgraded = info.keyVersion() >= ProtocolVersion.NINTH;
+        isUpgraded = true;
         awaitingUpgrade.forEach(proxy -> send(proxy, info));
-        if (isUpgraded) {
-            awaitingUpgrade.clear();
-        }
+        awaitingUpgrade.clear();
     }
 
     /** Notifies the subscribers of a new leader. */
@@ -65,9 +61,8 @@ final class LeaderNotifier {
 
     /** Sends {@code info} to {@code proxy}, and remembers the proxy if it names a leader but no lineage yet. */
     void send(ActorRef<ProxyInput> proxy, LeaderInfo info) {
-        LeaderInfo readable = OlderPeers.leaderFor(proxy, info);
-        proxy.tell(readable);
-        if (readable.contact().isPresent() && readable.lineage().equals(Optional.of(Lineage.UNKNOWN))) {
+        proxy.tell(info);
+        if (info.contact().isPresent() && info.lineage().equals(Optional.of(Lineage.UNKNOWN))) {
             add(proxy, awaitingLineage, MAX_PROXIES);
         }
     }
@@ -75,7 +70,7 @@ final class LeaderNotifier {
     /** Sends {@code info}, which has a lineage, to the proxies that received a leader without one. */
     void sendLineage(LeaderInfo info) {
         awaitingLineage.forEach(proxy -> {
-            proxy.tell(OlderPeers.leaderFor(proxy, info));
+            proxy.tell(info);
             if (info.contact().isEmpty()) {
                 add(proxy);
             }

@@ -2,10 +2,8 @@ package org.uitto.replicated.internal.replica;
 
 import java.util.function.Consumer;
 import org.uitto.log.Lineage;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.protocol.EventPageSenderInfo;
 import org.uitto.replicated.internal.state.CommittedState;
-import org.uitto.role.internal.AgreedProtocolVersion;
 
 /**
  * Tracks the lineage that a replica reports to clients and to its behavior. The applied lineage describes only the applied entries: after a
@@ -13,16 +11,14 @@ import org.uitto.role.internal.AgreedProtocolVersion;
  */
 final class LogLineageTracker {
     private final CommittedState<?, ?> applied;
-    private final AgreedProtocolVersion version;
     private final Consumer<Lineage> behavior;
     private Lineage givenToBehavior = Lineage.UNKNOWN;
     private boolean isConfirmed;
     private volatile Lineage lineage = Lineage.UNKNOWN;
     private volatile boolean isCurrent;
 
-    LogLineageTracker(CommittedState<?, ?> applied, AgreedProtocolVersion version, Consumer<Lineage> behavior) {
+    LogLineageTracker(CommittedState<?, ?> applied, Consumer<Lineage> behavior) {
         this.applied = applied;
-        this.version = version;
         this.behavior = behavior;
     }
 
@@ -52,6 +48,6 @@ final class LogLineageTracker {
     /** Describes this replica to an event reader. Thread-safe. */
     EventPageSenderInfo origin() {
         boolean wasCurrent = isCurrent; // Read first, so that it never vouches for an earlier lineage.
-        return new EventPageSenderInfo(lineage, wasCurrent, version.isAtLeast(ProtocolVersion.THIRD));
+        return new EventPageSenderInfo(lineage, wasCurrent);
     }
 }

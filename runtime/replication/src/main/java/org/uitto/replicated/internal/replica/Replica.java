@@ -14,7 +14,6 @@ import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.platform.Platform;
 import org.uitto.replicated.EffectFactory;
 import org.uitto.replicated.ReplicatedBehavior;
@@ -27,7 +26,6 @@ import org.uitto.replicated.internal.protocol.DeadlockDetector;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ChangeMembers;
-import org.uitto.replicated.internal.protocol.ReplicaInput.ChunkingEnabled;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
 import org.uitto.replicated.internal.protocol.ReplicaInput.FromRaft;
@@ -165,7 +163,6 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
             case ReplicaInput.RetryOutdatedTransfer retry -> onRetryOutdatedTransfer(retry);
             case ChangeMembers request -> replica.requests.changeMembers(request);
             case Comparison message -> onComparison(message);
-            case ChunkingEnabled _ -> onChunkingEnabled();
             case MemoryReport report -> replica.memory.onReport(report);
             case ReplicaInput.CheckMemory _ -> onCheckMemory();
             case ReplicaInput.StateInherited inherited -> next = onStateInherited(inherited);
@@ -308,11 +305,6 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
         replica.reclaimer.onCheck();
     }
 
-    private void onChunkingEnabled() {
-        replica.leader.enableChunking(replica::execute);
-        replica.snapshots.allowAnySize();
-    }
-
     Behavior<ReplicaInput> stop() {
         return Behaviors.stopped();
     }
@@ -364,8 +356,7 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
     public Behavior<ReplicaInput> onLogRecovered(LogRecovered recovered) {
         replica.applied.setReplayEnd(recovered.last().index());
         replica.signals.onRecovered(recovered.last());
-        replica.comparison.onRecovered(
-                recovered.last(), !replica.setup.version().isAtLeast(ProtocolVersion.THIRD));
+        replica.comparison.onRecovered(recovered.last());
         return this;
     }
 

@@ -31,7 +31,6 @@ import org.uitto.replicated.internal.messaging.GroupMessages;
 import org.uitto.replicated.internal.protocol.OverloadCounters;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResults;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.replicated.internal.protocol.ReplicaInput.ChunkingEnabled;
 import org.uitto.replicated.internal.protocol.ReplicaInput.FromRaft;
 import org.uitto.replicated.internal.protocol.ReplicaInput.FromRaftStatus;
 import org.uitto.replicated.internal.release.ReleaseChecks;
@@ -111,8 +110,7 @@ final class ReplicaContext<Command, Event, State> {
         NodeId self = setup.self();
         ConsistencyCheckSetup peers = setup.consistencyCheck();
 
-        this.memory = new GroupMemoryLimit(
-                self, actor, scheduler, this::leaderContact, peers.network(), setup.version()::get);
+        this.memory = new GroupMemoryLimit(self, actor, scheduler, this::leaderContact, peers.network());
         this.machine = createMachine(
                 sharedLog,
                 new StateMachineContext(
@@ -147,7 +145,7 @@ final class ReplicaContext<Command, Event, State> {
         }
         this.timers = createTimers();
         this.signals = new SignalDispatcher<>(machine, timers, applied, actor.getLog());
-        this.lineage = new LogLineageTracker(applied, setup.version(), this::passLineageToBehavior);
+        this.lineage = new LogLineageTracker(applied, this::passLineageToBehavior);
 
         setup.version().oldData().onRaised(() -> execute(() -> {})); // Any task resumes the notices.
         ActorRef<StateMachineNotification> fromRaft =
@@ -156,7 +154,7 @@ final class ReplicaContext<Command, Event, State> {
         this.raft = actor.spawn(setup.raft().apply(fromRaft), PeerTransport.RAFT, setup.raftProps());
         actor.watch(raft); // The replica cannot work without its Raft actor, so it stops with it.
 
-        PurgeIndex purgeIndex = new PurgeIndex(applied, setup.version()::get);
+        PurgeIndex purgeIndex = new PurgeIndex(applied);
         this.events = new EventEndpoint(
                 actor,
                 raft,
@@ -167,9 +165,6 @@ final class ReplicaContext<Command, Event, State> {
                 sharedLog,
                 purgeIndex,
                 new Purger.Requests(this::requestPurge, () -> execute(this::requestPurgeIfLeading)));
-        if (sharedLog != null && !setup.version().isAtLeast(ProtocolVersion.EIGHTH)) {
-            setup.version().whenAtLeast(ProtocolVersion.EIGHTH, () -> execute(events::updatePurger));
-        }
         this.snapshots = new Snapshotter(
                 self,
                 setup.settings(),
@@ -199,7 +194,7 @@ final class ReplicaContext<Command, Event, State> {
                 results -> new CommandResults(results, applied.index()),
                 overloaded,
                 limits);
-        this.leader = new KnownLeader(setup, replies, limits);
+        this.leader = new KnownLeader(setup, replies);
         this.reads = new WaitingReads<>(
                 applied,
                 machine::read,
@@ -211,8 +206,7 @@ final class ReplicaContext<Command, Event, State> {
                 this::execute,
                 command -> repair.dispute().filter(_ -> !machine.isAllowedInDispute(applied.state(), command, true)),
                 () -> leader.other().isPresent() && release.hasUnreadableValues());
-        ActorRef<ReplicaInput> replica = actor.getSelf();
-        setup.version().whenAtLeast(ProtocolVersion.SECOND, () -> replica.tell(new ChunkingEnabled()));
+        setup.version().whenAtLeast(ProtocolVersion.NINTH, () -> execute(leader::onUpgraded));
         memory.start();
     }
 

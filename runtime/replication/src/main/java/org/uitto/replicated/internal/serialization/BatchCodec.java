@@ -9,10 +9,8 @@ import org.apache.pekko.util.ByteString;
 import org.uitto.kryo.ActorRefSerializer;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.log.store.LogLayout;
-import org.uitto.replicated.internal.compatibility.MemoryReportBatch;
 import org.uitto.replicated.internal.compatibility.OlderPeers;
 import org.uitto.replicated.internal.compatibility.PaddedNumber;
-import org.uitto.replicated.internal.compatibility.RejectionText;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
@@ -86,7 +84,7 @@ final class BatchCodec {
                 attempt.flag(),
                 OlderPeers.isCurrent(proxy),
                 TaggedFields.readTrailing(input).number(MARK).orElse(BatchHeader.NO_MARK));
-        return MemoryReportBatch.decode(new CommandBatch(proxy, header, payload));
+        return new CommandBatch(proxy, header, payload);
     }
 
     static void writeReads(Output output, ActorRefSerializer refs, ReadBatch batch) {
@@ -193,7 +191,9 @@ final class BatchCodec {
     private static Failed readFailed(Input input, long number, long attempt, boolean hasFields) {
         Failure failure = LogLayout.valid(() -> Failure.valueOf(LogLayout.text(input)));
         String message = LogLayout.text(input);
-        ErrorCode code = hasFields ? ErrorCode.of(TaggedFields.read(input)) : RejectionText.decode(failure, message);
+        ErrorCode code = hasFields
+                ? ErrorCode.of(TaggedFields.read(input))
+                : failure == Failure.REJECTED ? ErrorCode.OTHER : ErrorCode.NONE;
         return new Failed(number, attempt, failure, message, code);
     }
 

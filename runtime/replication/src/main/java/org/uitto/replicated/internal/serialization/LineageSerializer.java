@@ -13,7 +13,9 @@ import org.uitto.replicated.internal.protocol.EventPageWithSender;
 
 /** Writes and reads a lineage, and a page with its origin, as parts of messages. */
 final class LineageSerializer {
+    /** Without it, a client of Uitto 0.8 omits the histories from merged offsets. */
     private static final int IS_UPGRADED = 1;
+
     private static final int HAS_VERSIONS = 2;
 
     private LineageSerializer() {}
@@ -34,7 +36,7 @@ final class LineageSerializer {
         write(output, sourced.origin().lineage());
         output.writeBoolean(sourced.origin().isCurrent());
         boolean hasVersions = sourced.versionsHash() != 0;
-        output.writeByte((sourced.origin().isUpgraded() ? IS_UPGRADED : 0) | (hasVersions ? HAS_VERSIONS : 0));
+        output.writeByte(IS_UPGRADED | (hasVersions ? HAS_VERSIONS : 0));
         if (hasVersions) {
             output.writeLong(sourced.versionsHash());
             output.writeVarInt(sourced.versions().length(), true);
@@ -47,7 +49,7 @@ final class LineageSerializer {
         Lineage lineage = read(input, limits);
         boolean isCurrent = input.readBoolean();
         int flags = input.readByte();
-        EventPageSenderInfo origin = new EventPageSenderInfo(lineage, isCurrent, (flags & IS_UPGRADED) != 0);
+        EventPageSenderInfo origin = new EventPageSenderInfo(lineage, isCurrent);
         return (flags & HAS_VERSIONS) == 0
                 ? new EventPageWithSender(page, origin)
                 : new EventPageWithSender(

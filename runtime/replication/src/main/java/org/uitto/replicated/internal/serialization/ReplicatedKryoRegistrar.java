@@ -178,8 +178,8 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
                     TEXT.list(limits, 1).write(output, info.members());
                     info.lineage().ifPresent(lineage -> LineageSerializer.write(output, lineage));
                     new TaggedFields()
-                            .addFlag(HAS_FIFTH_VERSION, info.keyVersion() >= ProtocolVersion.FIFTH)
-                            .addFlag(HAS_SEVENTH_VERSION, info.keyVersion() >= ProtocolVersion.SEVENTH)
+                            .addFlag(HAS_FIFTH_VERSION, info.keyVersion() >= ProtocolVersion.EIGHTH)
+                            .addFlag(HAS_SEVENTH_VERSION, info.keyVersion() >= ProtocolVersion.EIGHTH)
                             .addFlag(HAS_EIGHTH_VERSION, info.keyVersion() >= ProtocolVersion.EIGHTH)
                             .addFlag(HAS_NINTH_VERSION, info.keyVersion() >= ProtocolVersion.NINTH)
                             .writeTrailing(output);
@@ -199,12 +199,8 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
     private static int keyVersionIn(TaggedFields tags) {
         if (tags.flag(HAS_NINTH_VERSION)) {
             return ProtocolVersion.NINTH;
-        } else if (tags.flag(HAS_EIGHTH_VERSION)) {
-            return ProtocolVersion.EIGHTH;
-        } else if (tags.flag(HAS_SEVENTH_VERSION)) {
-            return ProtocolVersion.SEVENTH;
         }
-        return tags.flag(HAS_FIFTH_VERSION) ? ProtocolVersion.FIFTH : 0;
+        return tags.flag(HAS_EIGHTH_VERSION) ? ProtocolVersion.EIGHTH : 0;
     }
 
     private static void addSessions(MessageRegistry messages, ActorRefSerializer refs) {

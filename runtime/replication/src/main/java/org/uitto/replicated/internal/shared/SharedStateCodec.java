@@ -82,7 +82,7 @@ public final class SharedStateCodec {
                 // A checksum must not depend on the chunks, or on the order of the schemas.
                 writer.writeRow(row, codec.writerOf(content).manifest());
                 writer.flush();
-                all = all.and(codec.writeChunked(content, true, chunks));
+                all = all.and(codec.writeChunked(content, chunks));
                 continue;
             } else {
                 section = writer.writeRunning(row, content, codec);
@@ -103,7 +103,7 @@ public final class SharedStateCodec {
         stateBytes = 0;
         ClassShapes schemas;
         try {
-            schemas = codec.writeChunked(value, true, this::writeChunk);
+            schemas = codec.writeChunked(value, this::writeChunk);
         } catch (CodecException e) {
             throw new CodecException(row.name() + ": " + e.getMessage(), e);
         }

@@ -78,8 +78,7 @@ final class CommandEntryWriter {
     private CommandEntry writeEntry(CommandOrigin origin, long timeMillis, List<?> events, Optional<byte[]> reply)
             throws CodecException {
         BufferTrimmer.reset(entry);
-        boolean isReplyLarge = limits.isChunkingEnabled()
-                && reply.filter(SessionReplyCache::isLarge).isPresent();
+        boolean isReplyLarge = reply.filter(SessionReplyCache::isLarge).isPresent();
         CommandEntry command = CommandEntry.of(origin, timeMillis, reply, isReplyLarge);
         command.write(entry);
         SizeLimit limit = limits.events();
@@ -87,7 +86,7 @@ final class CommandEntryWriter {
         for (Object event : events) {
             if (lengthBytes() > limit.maxBytes()) {
                 break; // The entry is rejected anyway.
-            } else if (limits.isChunkingEnabled() && KeyRows.areChangedBy(InPart.unwrap(event))) {
+            } else if (KeyRows.areChangedBy(InPart.unwrap(event))) {
                 int start = entry.position();
                 codec.append(event, entry, keyLimit(limit));
                 keyBytes += entry.position() - start;

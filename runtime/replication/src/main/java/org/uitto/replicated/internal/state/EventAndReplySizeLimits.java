@@ -7,21 +7,18 @@ import org.uitto.kryo.SizeLimit;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
-import org.uitto.replicated.internal.compatibility.OlderPeers;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.session.ReplyBatcher;
 
 /**
- * The size limits of events and replies: one message, or more once all members support chunking. A reply may be larger
- * only if its proxy supports chunking too. Not thread-safe.
+ * The size limits of events and replies. A reply may exceed one message only if its proxy supports chunking.
  */
 public final class EventAndReplySizeLimits implements ReplyBatcher.Sender {
     private final SizeLimit eventLimit;
     private final SizeLimit replyLimit;
     private final LargeMessages messages;
-    private boolean isChunkingEnabled;
-    private SizeLimit events;
+    private final SizeLimit events;
 
     /** @param messages the transport to other nodes */
     public EventAndReplySizeLimits(ReplicaSettings settings, LargeMessages messages) {
@@ -29,21 +26,7 @@ public final class EventAndReplySizeLimits implements ReplyBatcher.Sender {
         this.eventLimit = settings.eventLimit();
         this.replyLimit = settings.replyLimit();
         this.messages = messages;
-        this.events = eventLimit;
-    }
-
-    /** Raises the limits, because all members now support chunking. */
-    public void enableChunking() {
-        isChunkingEnabled = true;
-        events = chunkedLimit(eventLimit);
-    }
-
-    public boolean isChunkingEnabled() {
-        return isChunkingEnabled;
-    }
-
-    private SizeLimit chunkedLimit(SizeLimit unchunked) {
-        return isChunkingEnabled ? messages.atLeast(unchunked) : unchunked;
+        this.events = messages.atLeast(eventLimit);
     }
 
     /** Returns the size limit for one command's events and reply. */
@@ -65,12 +48,12 @@ public final class EventAndReplySizeLimits implements ReplyBatcher.Sender {
      * @param acceptsChunks whether the proxy supports chunking
      */
     public ByteString reply(Object message, boolean acceptsChunks, ValueCodec codec) throws CodecException {
-        return serialize(message, acceptsChunks ? chunkedLimit(replyLimit) : replyLimit, codec);
+        return serialize(message, acceptsChunks ? messages.atLeast(replyLimit) : replyLimit, codec);
     }
 
     /** Like {@link #reply}, for a query that has limits of its own, such as a page of a view. */
     public ByteString queryReply(Object message, boolean acceptsChunks, ValueCodec codec) throws CodecException {
-        return serialize(message, acceptsChunks && isChunkingEnabled ? messages.transportLimit() : replyLimit, codec);
+        return serialize(message, acceptsChunks ? messages.transportLimit() : replyLimit, codec);
     }
 
     private static ByteString serialize(Object message, SizeLimit limit, ValueCodec codec) throws CodecException {
@@ -83,6 +66,6 @@ public final class EventAndReplySizeLimits implements ReplyBatcher.Sender {
 
     @Override
     public void tell(ActorRef<ProxyInput> proxy, ProxyInput results, int lengthBytes) {
-        messages.tell(proxy, OlderPeers.resultsFor(proxy, results), lengthBytes);
+        messages.tell(proxy, results, lengthBytes);
     }
 }

@@ -39,7 +39,7 @@ import org.uitto.store.internal.snapshot.SnapshotManifest;
  * Encodes and decodes a snapshot. Layout: a {@link ManifestPrefix} if it owns files; the {@link Sessions}; the state as
  * {@link ValueCodec} writes any value, preceded by serializer id, manifest and length (4 bytes); the
  * {@link EntryMetadata}. A state of 2 GiB or more has the length -1, and its real length (8 bytes) follows the
- * metadata, which needs protocol version 2. Not thread-safe.
+ * metadata. Not thread-safe.
  */
 public final class SnapshotCodec {
     private static final int LENGTH_AT_THE_END = -1;
@@ -61,7 +61,7 @@ public final class SnapshotCodec {
             this(sessions, state, Optional.empty(), new byte[0]);
         }
 
-        /** Returns the content of a snapshot that owns files, which needs protocol version 4. They must be durable. */
+        /** Returns the content of a snapshot that owns files. They must be durable. */
         Content withManifest(SnapshotManifest files, byte[] progress) {
             return new Content(sessions, state, Optional.of(files), progress);
         }
@@ -70,14 +70,13 @@ public final class SnapshotCodec {
     /**
      * Writes the whole snapshot to {@code draft}, blocking at the speed of the disk.
      *
-     * @param isOfAnySize whether the state may exceed the maximum message size
      * @param metadata creates the metadata from the schemas of the state's classes
      */
-    void write(Content content, boolean isOfAnySize, Function<ClassShapes, EntryMetadata> metadata, SnapshotDraft draft)
+    void write(Content content, Function<ClassShapes, EntryMetadata> metadata, SnapshotDraft draft)
             throws CodecException {
         int headerBytes = header(content, 0).length;
         draft.leaveRoom(headerBytes);
-        ClassShapes schemas = states.writeChunked(content.state(), isOfAnySize, draft::add);
+        ClassShapes schemas = states.writeChunked(content.state(), draft::add);
         codec.requireStorable(schemas);
         for (ClassShapes stored : schemasOnDisk(content.state())) {
             codec.requireStorable(stored);
@@ -99,7 +98,7 @@ public final class SnapshotCodec {
      */
     String checksum(Content content) throws CodecException {
         SnapshotChecksum sum = new SnapshotChecksum();
-        CanonicalForm.of(() -> states.writeChunked(content.state(), true, chunk -> sum.add(chunk.getByteBuffers())));
+        CanonicalForm.of(() -> states.writeChunked(content.state(), chunk -> sum.add(chunk.getByteBuffers())));
         return String.format(Locale.ROOT, "%08x", sum.checksumWithPrefix(header(content, sum.lengthBytes())));
     }
 

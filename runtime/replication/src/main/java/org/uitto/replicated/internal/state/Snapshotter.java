@@ -91,7 +91,6 @@ public final class Snapshotter implements SnapshotControl {
     private long stateBytes;
 
     private boolean isStateValid = true;
-    private boolean isOfAnySize;
     private boolean isHeapFull;
     private boolean isStopped;
     private boolean isForced;
@@ -153,7 +152,7 @@ public final class Snapshotter implements SnapshotControl {
                 && !isStopped
                 && !isInProgress()
                 && applied.index() != latestIndex) {
-            probe.startIfDue(applied.index(), applied.state(), isOfAnySize, blockingExecutor());
+            probe.startIfDue(applied.index(), applied.state(), blockingExecutor());
         }
         return probe.failure();
     }
@@ -181,11 +180,6 @@ public final class Snapshotter implements SnapshotControl {
 
     public boolean isStateValid() {
         return isStateValid;
-    }
-
-    /** Allows states above the maximum message size, because all members can now read them. */
-    public void allowAnySize() {
-        isOfAnySize = true;
     }
 
     /** Sets whether the node is at its memory limit. The log is on the heap too, so snapshots are then taken sooner. */
@@ -421,7 +415,6 @@ public final class Snapshotter implements SnapshotControl {
 
         EntryMetadata otherMetadata = metadataOfLog();
         Erasures erasures = applied.erasures();
-        boolean anySize = isOfAnySize;
         List<Omission> skipped =
                 applied.skipped().isLostInSnapshot() ? applied.skipped().all() : List.of();
         Set<ClassSchema> used = applied.storedSchemas();
@@ -449,7 +442,6 @@ public final class Snapshotter implements SnapshotControl {
             try {
                 layout.write(
                         content,
-                        anySize,
                         schemas -> {
                             used.addAll(schemas.all());
                             SnapshotCodec.schemasOnDisk(content.state()).forEach(stored -> used.addAll(stored.all()));
@@ -578,8 +570,7 @@ public final class Snapshotter implements SnapshotControl {
         context.getLog()
                 .error(
                         "Cannot serialize the state at index {}, so the log cannot be compacted. If one of its classes is unknown to"
-                                + " Pekko Serialization, let it implement KryoSerializable. If it is too large, upgrade the group to protocol"
-                                + " version 2, which allows states of any size: see docs/operate/upgrade.md.",
+                                + " Pekko Serialization, let it implement KryoSerializable. ",
                         inProgressIndex,
                         failure);
         probe.record(Optional.of(String.valueOf(failure.getMessage())));

@@ -46,7 +46,7 @@ class CheckBudgetTest {
         for (; nowMillis < 1_000_000; nowMillis += 1_000) {
             for (int i = 0; i < groupCount; i++) {
                 int group = i;
-                checks.get(group).startIfDue(nowMillis, "state", true, probe -> {
+                checks.get(group).startIfDue(nowMillis, "state", probe -> {
                     probes[group]++;
                     probe.run();
                 });

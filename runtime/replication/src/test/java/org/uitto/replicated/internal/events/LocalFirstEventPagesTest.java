@@ -170,7 +170,7 @@ class LocalFirstEventPagesTest {
                             : new EventPage(first, lastIndex, 1, ByteString.fromString(name));
                     request.replyTo()
                             .unsafeUpcast()
-                            .tell(new EventPageWithSender(page, new EventPageSenderInfo(lineage, hasLeader, false)));
+                            .tell(new EventPageWithSender(page, new EventPageSenderInfo(lineage, hasLeader)));
                     return Behaviors.same();
                 }),
                 name);

@@ -14,9 +14,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.uitto.log.EntryBatch;
+import org.uitto.log.Lineage;
 import org.uitto.log.LogPosition;
 import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.MembershipOutcome.Result;
@@ -304,8 +306,7 @@ class ReplicaTest {
         harness.sendRemote(harness.say("one"));
 
         assertEquals(Failure.NOT_LEADER, failureOf(harness.results().getFirst()));
-        assertEquals(
-                new LeaderInfo(2, Optional.of("a:1"), ReplicaHarness.MEMBERS), harness.proxy.receiveMessage(TIMEOUT));
+        assertEquals(leaderInfo(2, Optional.of("a:1")), harness.proxy.receiveMessage(TIMEOUT));
     }
 
     @Test
@@ -342,31 +343,35 @@ class ReplicaTest {
                 List.of(number, number + 1),
                 answers.stream().map(CommandResult::number).toList());
         assertTrue(answers.stream().allMatch(answer -> failureOf(answer) == Failure.NOT_LEADER));
-        assertEquals(
-                new LeaderInfo(4, Optional.of("c:1"), ReplicaHarness.MEMBERS), harness.proxy.receiveMessage(TIMEOUT));
+        assertEquals(leaderInfo(4, Optional.of("c:1")), harness.proxy.receiveMessage(TIMEOUT));
+    }
+
+    private static LeaderInfo leaderInfo(long term, Optional<String> contact) {
+        return new LeaderInfo(
+                term, contact, ReplicaHarness.MEMBERS, true, Optional.of(Lineage.UNKNOWN), ProtocolVersion.OLDEST);
     }
 
     @Test
     void reportsTheCurrentLeader() {
-        assertEquals(new LeaderInfo(0, Optional.empty(), ReplicaHarness.MEMBERS), harness.awaitProcessed());
+        assertEquals(leaderInfo(0, Optional.empty()), harness.awaitProcessed());
         harness.lead(3);
-        assertEquals(new LeaderInfo(3, Optional.of("a:1"), ReplicaHarness.MEMBERS), harness.awaitProcessed());
+        assertEquals(leaderInfo(3, Optional.of("a:1")), harness.awaitProcessed());
         harness.loseLeadership();
-        assertEquals(new LeaderInfo(4, Optional.of("b:1"), ReplicaHarness.MEMBERS), harness.awaitProcessed());
+        assertEquals(leaderInfo(4, Optional.of("b:1")), harness.awaitProcessed());
         harness.notices.tell(new LeaderChanged(5, Optional.empty()));
-        assertEquals(new LeaderInfo(5, Optional.empty(), ReplicaHarness.MEMBERS), harness.awaitProcessed());
+        assertEquals(leaderInfo(5, Optional.empty()), harness.awaitProcessed());
     }
 
     @Test
     void notifiesAnAskerOfTheNextLeader() {
         TestProbe<ProxyInput> proxy = harness.kit.createTestProbe();
         harness.replica.tell(new ReplicaInput.GetLeader(proxy.getRef()));
-        proxy.expectMessage(TIMEOUT, new LeaderInfo(0, Optional.empty(), ReplicaHarness.MEMBERS));
+        proxy.expectMessage(TIMEOUT, leaderInfo(0, Optional.empty()));
 
         harness.notices.tell(new LeaderChanged(4, Optional.empty()));
         harness.notices.tell(new LeaderChanged(4, Optional.of(new NodeId("c"))));
 
-        proxy.expectMessage(TIMEOUT, new LeaderInfo(4, Optional.of("c:1"), ReplicaHarness.MEMBERS));
+        proxy.expectMessage(TIMEOUT, leaderInfo(4, Optional.of("c:1")));
     }
 
     @Test
@@ -377,7 +382,7 @@ class ReplicaTest {
 
         harness.lead(3);
 
-        proxy.expectMessage(TIMEOUT, new LeaderInfo(3, Optional.of("a:1"), ReplicaHarness.MEMBERS));
+        proxy.expectMessage(TIMEOUT, leaderInfo(3, Optional.of("a:1")));
     }
 
     @Test

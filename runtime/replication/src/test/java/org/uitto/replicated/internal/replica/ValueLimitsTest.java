@@ -52,7 +52,6 @@ class ValueLimitsTest {
 
     @Test
     void aClientWithoutChunkingKeepsTheOldLimits() throws CodecException {
-        limits.enableChunking();
 
         assertTrue(limits.reply("short", false, codec).length() > 5);
         assertTrue(refusal(false).contains("1000 are allowed (uitto.replica.max-answer-bytes)"));
@@ -62,17 +61,8 @@ class ValueLimitsTest {
 
     @Test
     void aClientWithChunkingGetsLargeReplies() throws CodecException {
-        limits.enableChunking();
 
         assertTrue(limits.reply("x".repeat(1 << 20), true, codec).length() > 1 << 20);
         assertEquals(limits.events(), limits.eventsFor(origin(true), Optional.of(new byte[1 << 20])));
-    }
-
-    @Test
-    void theOldLimitsStayUntilTheGroupHasAgreed() {
-        assertTrue(refusal(true).contains("1000 are allowed (uitto.replica.max-answer-bytes)"));
-        assertEquals(SETTINGS.eventLimit(), limits.events());
-        limits.enableChunking();
-        assertEquals("uitto.pieces.max-bytes", limits.events().setting());
     }
 }

@@ -3,7 +3,6 @@ package org.uitto.replicated.internal.serialization;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.esotericsoftware.kryo.io.Output;
 import com.typesafe.config.ConfigFactory;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.history.EventPage;
@@ -47,7 +45,6 @@ import org.uitto.replicated.ReleaseStatus;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.internal.Lineages;
-import org.uitto.replicated.internal.compatibility.MemoryReportBatch;
 import org.uitto.replicated.internal.compatibility.OlderPeers;
 import org.uitto.replicated.internal.compatibility.StatusText;
 import org.uitto.replicated.internal.protocol.ErrorCode;
@@ -481,18 +478,15 @@ class ReplicatedSerializationTest {
         String lineage = "2c" + "0000006f" + "00".repeat(40);
         LeaderInfo leader = new LeaderInfo(0, Optional.empty(), List.of(), false, Optional.of(Lineages.ORIGINAL));
         EventPageWithSender page =
-                new EventPageWithSender(EventPage.empty(1), new EventPageSenderInfo(Lineages.ORIGINAL, true, false));
+                new EventPageWithSender(EventPage.empty(1), new EventPageSenderInfo(Lineages.ORIGINAL, true));
 
         check.golden(leader, 144, "808000" + "0000" + lineage);
-        assertEquals(
-                new LeaderInfo(0, Optional.empty(), List.of(), true, Optional.of(Lineages.ORIGINAL)),
-                read(144, "8080808000" + "0000" + lineage));
         check.golden(new ReadResults(List.of(), 9, Lineages.ORIGINAL), 161, "8900" + "00" + lineage);
-        check.golden(page, 169, "0101000000" + lineage + "0100");
+        check.golden(page, 169, "0101000000" + lineage + "0101");
         check.golden(
                 new EventPageWithSender(page.page(), page.origin(), -1, ByteString.fromInts(7)),
                 169,
-                "0101000000" + lineage + "0102" + "ff".repeat(8) + "0107");
+                "0101000000" + lineage + "0103" + "ff".repeat(8) + "0107");
         check.golden(new GetEvents(1, ref(), true, VersionRequest.HASH), 163, "818000" + REF);
         check.truncations(leader);
         check.truncations(page);
@@ -513,31 +507,6 @@ class ReplicatedSerializationTest {
         assertEquals(rejected(ErrorCode.OTHER, "no"), read(156, rejectedHex("04", "no") + "02" + "6301ff" + "010163"));
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "SLICES_MOVED, no, The entity type was split: no",
-        "MEMORY_LIMIT, no, Memory limit reached: no",
-        "MEMORY_LIMIT, Memory limit reached: no, Memory limit reached: no",
-        "OTHER, no, no",
-        "OTHER, Memory limit reached: no, Rejected: Memory limit reached: no",
-        "OTHER, The entity type was split: no, Rejected: The entity type was split: no"
-    })
-    void olderPeersHaveTheCodeInTheText(ErrorCode code, String message, String text) throws KryoSerializationException {
-        CommandResults results = rejected(code, message);
-
-        assertEquals(results, OlderPeers.resultsFor(proxy(OlderPeers.NAME_SUFFIX), results));
-        assertEquals(rejectedHex("03", text), hexOf(OlderPeers.resultsFor(proxy("~v3"), results)));
-        assertEquals(rejected(code, text), read(156, rejectedHex("03", text)));
-    }
-
-    @Test
-    void aReadHasALineageOnlyForProxiesThatKnowIt() throws KryoSerializationException {
-        ReadResults results = new ReadResults(rejected(ErrorCode.OTHER, "no").results(), 0, Lineages.ORIGINAL);
-
-        assertEquals(rejectedHex("03", "no"), hexOf(OlderPeers.resultsFor(proxy(""), results)));
-        assertEquals(results, read(161, hexOf(OlderPeers.resultsFor(proxy("~v3"), results))));
-    }
-
     @Test
     void aStoredRejectionKeepsItsCodeWhenAnOlderLeaderSendsIt() throws KryoSerializationException {
         String stored = HexFormat.of().formatHex(StoredReply.ofRejection(new Rejection(ErrorCode.SLICES_MOVED, "no")));
@@ -547,20 +516,8 @@ class ReplicatedSerializationTest {
     }
 
     @Test
-    void aMemoryReportIsACommandBatchBeforeVersion4() throws KryoSerializationException {
-        MemoryReport report = new MemoryReport("n", Optional.of("m"), true, false);
-        String batch = REF + "000001010000" + "01" + "08" + "6e0a6d0a74727565";
-
-        assertEquals(report, MemoryReportBatch.encode(report, 4, ref()));
-        assertEquals(batch, hexOf(MemoryReportBatch.encode(report, 3, ref())));
-        assertEquals(report, read(153, batch));
-    }
-
-    @Test
-    void statusFieldsAreRequestedOnlyFromNodesThatHaveThem() throws KryoSerializationException {
+    void aRequestForStatusFieldsHasATrailingTag() throws KryoSerializationException {
         check.golden(GetReplicaStatus.tagged(ref(), false), 140, REF + "00" + "01" + "0100");
-        assertTrue(OlderPeers.shouldRequestFields(halted(4, 1)));
-        assertFalse(OlderPeers.shouldRequestFields(halted(3, 3)));
     }
 
     /** Returns the status of a leader whose node and group both have protocol {@code version}. */
@@ -595,7 +552,6 @@ class ReplicatedSerializationTest {
         ReplicaStatus untagged = (ReplicaStatus) read(155, hexOf(status));
 
         assertEquals(8, untagged.group().version());
-        assertTrue(OlderPeers.shouldRequestFields(untagged));
         assertEquals(new TaggedStatus(status), read(511, hexOf(new TaggedStatus(status))));
     }
 
@@ -606,7 +562,6 @@ class ReplicatedSerializationTest {
         ReplicaStatus untagged = (ReplicaStatus) read(155, hexOf(status));
 
         assertEquals(4, untagged.group().configuration().version());
-        assertTrue(OlderPeers.shouldRequestFields(untagged));
         assertEquals(new TaggedStatus(status), read(511, hexOf(new TaggedStatus(status))));
     }
 

@@ -58,8 +58,7 @@ public final class HeldViews {
             ViewIndex own = index;
             own.onCommitted(committed);
             this.views = own.views.stream()
-                    .map(view ->
-                            new HeldView(view, own.refusalOf(view, false, false), own.refusalOf(view, false, true)))
+                    .map(view -> new HeldView(view, own.refusalOf(view, false), own.refusalOf(view, true)))
                     .toList();
             this.recent = own.committedRows();
         }

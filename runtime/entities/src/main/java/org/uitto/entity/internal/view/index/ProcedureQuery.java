@@ -95,7 +95,7 @@ public final class ProcedureQuery<Value> {
         } else if (source.isRehearsal()) {
             return run(query, index.recentRows(), null, null);
         }
-        Rejection refusal = index.refusalOf(view, range.isMerged(), false);
+        Rejection refusal = index.refusalOf(view, false);
         if (refusal != null) {
             throw source.fail(new RejectionException(refusal));
         } else if (store == null) {

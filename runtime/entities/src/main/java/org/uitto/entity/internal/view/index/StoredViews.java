@@ -27,7 +27,7 @@ final class StoredViews implements DiskViews {
     private final ViewFunctions functions;
     private final List<StoredView> defined;
 
-    /** The views that writes maintain. Empty before protocol version 5, whose checkpoints must have no rows. */
+    /** The views that writes maintain.  */
     private final List<StoredView> maintained = new ArrayList<>();
 
     private final List<StoredView.Update> updates = new ArrayList<>();

@@ -31,7 +31,6 @@ import org.uitto.entity.internal.view.ViewKeys;
 import org.uitto.entity.internal.view.ViewReply;
 import org.uitto.entity.internal.view.ViewRequest;
 import org.uitto.kryo.StoredValue;
-import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.ViewStatus;
 import org.uitto.replicated.internal.machine.StateMachineContext;
@@ -63,7 +62,7 @@ public final class ViewIndex implements RecordChange.Reader {
     private final ServedRowCheck servedRows;
     private final ReadSets readSets;
 
-    /** Null until the group has protocol version 5, and after {@link #close}. */
+    /** Null until the first committed state, and after {@link #close}. */
     private @Nullable ViewBuilder builder;
 
     private EntityTable committed = EntityTable.NONE;
@@ -134,10 +133,8 @@ public final class ViewIndex implements RecordChange.Reader {
         readSets.onChanges(table, functions);
         consumeChanges(isCut);
         uncommitted.onCommitted(Objects.requireNonNull(table.lastChange()));
-        if (builder == null && context.hasFifthVersion()) {
+        if (builder == null) {
             start();
-        } else if (builder == null) {
-            return;
         } else if (isCut && store == null) {
             EntityTable moved = table.splitState().handover();
             handover = moved == null ? null : new Handover(moved.rangeOrAll(), rows, views.getFirst().builtSlices);
@@ -170,8 +167,7 @@ public final class ViewIndex implements RecordChange.Reader {
         RecordChange change = Objects.requireNonNull(committed.lastChange());
         for (RecordChange previous = change.previous; previous != null; previous = change.previous) {
             if (builder == null) {
-                inherited =
-                        null; // These rows lack the change. A new group may get protocol version 5 after its parent.
+                inherited = null; // These rows lack the change.
             } else if (seen.add(change.entityId)
                     && (isCut || committed.rangeOrAll().contains(key.sliceOf(change.entityId)))
                     && !isLeftToBuilder(change.entityId)) {
@@ -327,22 +323,14 @@ public final class ViewIndex implements RecordChange.Reader {
     /** Returns why a view cannot serve a request now; null if it can. */
     @Nullable
     Rejection refusalOf(ViewState view, ExtendedViewRequest<?> request) {
-        return refusalOf(view, request.hasOptions(), request.skipsFailed());
+        return refusalOf(view, request.skipsFailed());
     }
 
     @Nullable
-    Rejection refusalOf(ViewState view, boolean hasOptions, boolean skipsFailed) {
-        // The version advances on another thread. Only with a builder do the rows have all committed changes.
-        if (builder == null && (!setup.isVersionKnown().getAsBoolean() || context.hasFifthVersion())) {
+    Rejection refusalOf(ViewState view, boolean skipsFailed) {
+        // Only with a builder do the rows have all committed changes.
+        if (builder == null) {
             return refusal(ErrorCode.READ_DELAYED, view.view + " waits until its replica has joined");
-        } else if (builder == null) {
-            // A replica without a state may not have received the group's version yet.
-            ErrorCode code = committed.range() == null ? ErrorCode.VIEW_UNAVAILABLE : ErrorCode.VIEW_NEEDS_UPGRADE;
-            return refusal(code, view.view + " " + needsUpgrade(ProtocolVersion.FIFTH));
-        } else if (hasOptions && context.protocolVersion().getAsInt() < ProtocolVersion.SIXTH) {
-            return refusal(
-                    ErrorCode.VIEW_NEEDS_UPGRADE,
-                    "this query of " + view.view + " " + needsUpgrade(ProtocolVersion.SIXTH));
         } else if (view.hasDifference()) {
             return changed(view);
         } else if (!view.isReady) {
@@ -401,10 +389,6 @@ public final class ViewIndex implements RecordChange.Reader {
         }
     }
 
-    static String needsUpgrade(int version) {
-        return "needs protocol version " + version + ". Update all nodes, then run \"uitto upgrade\"";
-    }
-
     private Rejection changed(ViewState view) {
         return refusal(
                 ErrorCode.VIEW_CHANGED, view.view + " " + view.difference().orElse("has changed"));
@@ -439,7 +423,7 @@ public final class ViewIndex implements RecordChange.Reader {
 
     List<ViewStatus> statuses() {
         if (builder == null && committed.lastChange() != null) {
-            onCommitted(committed); // The protocol version may have advanced since the last entry.
+            onCommitted(committed); // No entry may have been applied yet.
         }
         return views.stream().map(this::statusOf).toList();
     }
@@ -457,10 +441,7 @@ public final class ViewIndex implements RecordChange.Reader {
                 view.view.version(),
                 isBuilt ? 100 : Math.max(0, Math.min(99, percent)),
                 running == null
-                        ? Optional.of(needsUpgrade(ProtocolVersion.FIFTH))
-                                .filter(_ -> committed.range() != null
-                                        && setup.isVersionKnown().getAsBoolean()
-                                        && !context.hasFifthVersion())
+                        ? Optional.empty()
                         : Optional.ofNullable(view.failure)
                                 .or(() -> running.shortage().filter(_ -> !view.isReady))
                                 .or(view::difference),

@@ -6,7 +6,7 @@ import org.apache.pekko.actor.ExtendedActorSystem;
  * Detects whether serialization is for a remote message or for storage. Pekko's own serializers serialize wrapped
  * values, such as that of a {@code StatusReply}, with the same call that a journal uses for an event, so this inspects
  * the stack. A stored value needs its schema, and Uitto 0.1 cannot read a message that has one. With the default
- * settings, this class is no longer called once a group on the node uses protocol version 2 or later.
+ * settings, this class is no longer called once the node runs a replica.
  */
 final class SerializationPurpose {
     private static final String ENCODER = "org.apache.pekko.remote.artery.";

@@ -39,7 +39,7 @@ public final class EntryMetadata {
     /** In a snapshot: the schemas that the log has recorded for earlier terms. */
     public static final int EARLIER_LOG_SCHEMAS = 6;
 
-    /** In the log, from protocol version 3: the time to which the group's time is set back, in milliseconds since 1970 (8 bytes). */
+    /** In the log: the time to which the group's time is set back, in milliseconds since 1970 (8 bytes). */
     public static final int TIME_SET_BACK = 9;
 
     /** In the log: a restore or a recovery began a history with this entry, see {@code LineageFormat}. */
@@ -54,7 +54,7 @@ public final class EntryMetadata {
     /** In a snapshot: the proxy that opened each session. */
     public static final int SESSION_OWNERS = 19;
 
-    /** In a snapshot, from protocol version 3: the erased entities. */
+    /** In a snapshot: the erased entities. */
     public static final int ERASURES = 24;
 
     /** In a snapshot: the versions of the application's classes that have read older data, and facts about them. In the log: new facts. */
@@ -63,10 +63,10 @@ public final class EntryMetadata {
     /** In a snapshot of the disk store: how far its records have been rewritten with the current classes. */
     public static final int REWRITE_PROGRESS = 26;
 
-    /** In a snapshot of the heap store, from protocol version 5: the views that its replica has built, in the format of their checksums. */
+    /** In a snapshot of the heap store: the views that its replica has built, in the format of their checksums. */
     public static final int VIEW_CHECKSUMS = 27;
 
-    /** In a snapshot, from protocol version 6: the migrations with which the state was computed, and its origin after a rollback. */
+    /** In a snapshot: the migrations with which the state was computed, and its origin after a rollback. */
     public static final int STATE_ORIGIN = 29;
 
     /** In a snapshot, before protocol version 6: the removed fields that earlier releases would misread among the {@link #OMISSIONS}. */

@@ -215,7 +215,7 @@ public final class DurableMessages {
     }
 
     /**
-     * Reads the payload and the text of a message, as an operator. The group must use protocol version 7. Not for users.
+     * Reads the payload and the text of a message, as an operator. Not for users.
      *
      * @hidden
      */

@@ -157,7 +157,7 @@ public final class Operations {
      * @param wait the time after which no further move is started, and the call fails
      * @param progress receives a line of text for each move and each reason to wait
      * @return completes when the nodes can be stopped. Fails with an {@link IllegalStateException} if a group would lose voters or its quorum, if
-     *     a running node may store groups that it does not run, if the cluster does not use protocol version 5, or if the caller is no operator
+     *     a running node may store groups that it does not run, or if the caller is no operator
      */
     public CompletionStage<Done> retireNodes(
             Set<NodeId> leaving, Duration timeout, Duration wait, Consumer<String> progress) {
@@ -206,8 +206,8 @@ public final class Operations {
      *
      * @param name the name of the actor, or {@code EntityTypeKey.group()}
      * @param timeout the timeout of each of a few rounds of requests, one of which lasts until the nodes have deleted their data
-     * @return what was deleted; fails with an {@link IllegalStateException} if a node hosts it, does not reply or does not use protocol
-     *     version 5, or if another group has no leader
+     * @return what was deleted; fails with an {@link IllegalStateException} if a node hosts it or does not reply,
+     *     or if another group has no leader
      * @throws IllegalArgumentException if {@code name} is a later group of an entity type
      */
     public CompletionStage<Retirement> retire(String name, Duration timeout) {

@@ -5,7 +5,6 @@ import org.uitto.log.LogPosition;
 /**
  * The log that a node keeps of a group that it has left: only the group's configuration, in entries of term 0. No leader has such entries, so the
  * ordinary rules replace them if the node is added again. Until then they name the members, and keep the node from bootstrapping the group again.
- * Needs protocol version 4.
  */
 public final class Tombstone {
     /** The end of the log while the rest of the replica's data is being deleted. */

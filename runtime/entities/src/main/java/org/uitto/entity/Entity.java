@@ -195,7 +195,7 @@ public final class Entity<Command, E> {
 
     /**
      * Returns a copy that also has these unique constraints, up to 16 in all. The type then has one group, whatever {@code uitto.entities.groups}
-     * is, and cannot be split. Needs protocol version 6. A rolling update may add a constraint or raise its version; before one that removes
+     * is, and cannot be split. A rolling update may add a constraint or raise its version; before one that removes
      * it, run {@code uitto unique TYPE --allow-removal NAME}. A client needs none here.
      *
      * @throws IllegalArgumentException if a constraint belongs to another entity type, two have the same name and version, or

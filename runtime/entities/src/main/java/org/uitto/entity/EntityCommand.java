@@ -17,7 +17,7 @@ public interface EntityCommand<Command> extends KryoSerializable {
     /** Deletes an entity. The reply is whether it existed. */
     record Delete<Command>(String entityId, ActorRef<Boolean> replyTo) implements EntityCommand<Command> {}
 
-    /** Deletes an entity and erases its events; see {@code org.uitto.erasure}. The reply is false before protocol version 3. */
+    /** Deletes an entity and erases its events; see {@code org.uitto.erasure}. */
     @AlwaysAdmitted
     record Erase<Command>(String entityId, ActorRef<Boolean> replyTo) implements EntityCommand<Command> {}
 

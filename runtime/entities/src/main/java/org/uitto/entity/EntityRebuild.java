@@ -11,7 +11,7 @@ import org.uitto.entity.internal.routing.EntityTypeRouter;
 
 /**
  * Recomputes the states of entities from their retained events, with the event handler that their leader runs now. The entities stay
- * available, and the results go through the log. Needs protocol version 4; see {@code docs/guide/rebuild.md}. Immutable.
+ * available, and the results go through the log. See {@code docs/guide/rebuild.md}. Immutable.
  */
 public final class EntityRebuild {
     private final RebuildClient client;

@@ -37,8 +37,8 @@ public final class EntitySplitting {
      *
      * @param firstSlice from 0 to 1,023
      * @return the group that starts with the slice, once the split is complete. Fails with an
-     *     {@link IllegalStateException} if nothing has moved, because the groups are not upgraded to protocol version 3
-     *     or a voter is down, and with a {@link TimeoutException} if the split is not complete in time; it then continues
+     *     {@link IllegalStateException} if nothing has moved, because a
+     *     voter is down, and with a {@link TimeoutException} if the split is not complete in time; it then continues
      * @throws IllegalArgumentException if there is no such slice
      */
     public CompletionStage<EntityGroup> split(EntityTypeKey<?> typeKey, int firstSlice, Duration timeout) {

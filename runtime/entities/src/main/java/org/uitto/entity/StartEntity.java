@@ -2,7 +2,7 @@ package org.uitto.entity;
 
 import org.uitto.kryo.KryoSerializable;
 
-/** Activates an entity without giving it a command. Needs protocol version 4. */
+/** Activates an entity without giving it a command. */
 public record StartEntity() implements KryoSerializable {
     /** Returns the message for the reference that {@link ClusterSharding#init} returns. */
     public static <Command> ShardingEnvelope<Command> create(Class<Command> commands, String entityId) {

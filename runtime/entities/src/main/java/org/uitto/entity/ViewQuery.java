@@ -84,7 +84,7 @@ public final class ViewQuery<Value> {
 
     /**
      * Returns a copy that selects the keys that start with any of these, and orders them by the rest of the key and the entity id. It replaces
-     * a {@link #prefix}. Its cursors stay valid for other prefixes. Needs protocol version 6.
+     * a {@link #prefix}. Its cursors stay valid for other prefixes.
      *
      * @param prefixes up to {@value #MAX_PREFIXES} within {@link #MAX_PREFIXES_BYTES}, with the same number of parts. An empty collection selects no row
      * @throws IllegalArgumentException otherwise
@@ -105,8 +105,7 @@ public final class ViewQuery<Value> {
     }
 
     /**
-     * Returns a copy whose first page and stream start after this many rows. A page with a cursor and {@link #count} ignore it. Needs protocol
-     * version 6.
+     * Returns a copy whose first page and stream start after this many rows. A page with a cursor and {@link #count} ignore it.
      *
      * @throws IllegalArgumentException unless the number is from 0 to {@value #MAX_SKIPPED_ROWS}
      */
@@ -225,7 +224,7 @@ public final class ViewQuery<Value> {
 
     /**
      * Returns a copy that omits the entities whose rows cannot be computed, instead of failing. It still prefers a replica that has all
-     * rows, and fails if a group has more than {@value #MAX_SKIPPED_ENTITIES} such entities. Needs protocol version 6.
+     * rows, and fails if a group has more than {@value #MAX_SKIPPED_ENTITIES} such entities.
      *
      * @param onSkipped receives their ids, if there are any, before each page or count completes. Their keys are unknown, so it gets all of
      *     them, whatever the query selects. If it throws, the query fails
@@ -255,7 +254,7 @@ public final class ViewQuery<Value> {
 
     /**
      * Reads the different values of the key part that follows the {@link #prefix}, in the order of the query and as {@link Key#parts} returns
-     * them. For more, repeat it with the last one as an exclusive bound. Needs protocol version 6.
+     * them. For more, repeat it with the last one as an exclusive bound.
      *
      * @param limit the maximum number of values, from 1 to {@value #MAX_DISTINCT_VALUES}
      * @throws IllegalArgumentException if the limit is invalid, or the query has {@link #prefixes} or {@link #skip}

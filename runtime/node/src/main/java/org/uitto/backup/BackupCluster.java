@@ -49,7 +49,6 @@ public interface BackupCluster {
 
     /**
      * Returns an upper bound of the index of the last erasure up to {@code lastIndex}, as known to the replica at {@code contact}; 0 if there is none.
-     * Needs protocol version 3.
      */
     default CompletionStage<Long> erasureIndex(GroupId group, String contact, long lastIndex, Duration timeout) {
         return CompletableFuture.completedFuture(0L);
@@ -65,7 +64,7 @@ public interface BackupCluster {
         return Optional.empty();
     }
 
-    /** Reads the parts of a shared log; empty if {@code group} is an ordinary actor. Needs protocol version 7. */
+    /** Reads the parts of a shared log; empty if {@code group} is an ordinary actor. */
     default CompletionStage<Optional<List<String>>> partsOf(GroupId group) {
         return CompletableFuture.completedFuture(Optional.empty());
     }

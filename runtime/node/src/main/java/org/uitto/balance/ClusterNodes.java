@@ -12,7 +12,7 @@ import org.uitto.log.NodeId;
  * is reserved for operators, and fails with an {@link IllegalStateException} that gives the reason. Each timeout applies to one request. Thread-safe.
  */
 public interface ClusterNodes {
-    /** Asks all known nodes. The result is empty if none replies, or if the cluster does not use protocol version 4 yet. */
+    /** Asks all known nodes. The result is empty if none replies. */
     CompletionStage<Optional<NodesStatus>> status(Duration timeout);
 
     /** Asks only the nodes at {@code contacts}. */

@@ -7,7 +7,7 @@ import org.uitto.log.GroupId;
 import org.uitto.recovery.RecoveryMessage.Order;
 import org.uitto.recovery.RecoveryMessage.Outcome;
 
-/** Forbids the node's replica to serve {@code slices}, until the node restarts. The node must support protocol version 4. */
+/** Forbids the node's replica to serve {@code slices}, until the node restarts. */
 record Fence(GroupId group, BitSet slices, ActorRef<Outcome> replyTo) implements Order {
     @Override
     public Optional<BitSet> fencedSlices() {

@@ -2,7 +2,7 @@ package org.uitto.replicated;
 
 /**
  * Marks the commands of an operation that needs several, such as a read and a conditional write, and has one {@linkplain IdempotentRef idempotency
- * key}. The key stores the first reply that is not {@link Provisional}, and every later attempt gets that. Needs protocol version 7.
+ * key}. The key stores the first reply that is not {@link Provisional}, and every later attempt gets that.
  */
 public interface KeyedAttempt {
     /** Marks a reply that leaves the key unused, unless its command has stored events or messages. */

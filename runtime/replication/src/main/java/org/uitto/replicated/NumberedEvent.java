@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.RestingValue;
 
 /**
- * An event of an entity in its stored form, with its metadata. Storing it needs protocol version 3.
+ * An event of an entity in its stored form, with its metadata.
  *
  * @param sequenceNr from 1; 0 if the event has no number
  * @param tags sorted

@@ -13,8 +13,8 @@ import org.apache.pekko.persistence.typed.SnapshotAdapter;
 import org.apache.pekko.persistence.typed.internal.NoOpSnapshotAdapter;
 
 /**
- * The common part of {@link EventSourcedBehavior} and {@code DurableStateBehavior}; extend one of these. As an entity it needs protocol
- * version 3. Tags, adapters and sequence numbers are available to entities only.
+ * The common part of {@link EventSourcedBehavior} and {@code DurableStateBehavior}; extend one of these.
+ * Tags, adapters and sequence numbers are available to entities only.
  */
 public abstract class PersistentBehavior<Command, Event, State> extends ReplicatedBehavior<Command, Event, State> {
     private final PersistenceId persistenceId;

@@ -8,7 +8,7 @@ import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 
 /** A persistent actor that keeps its events in the journal of the Raft logs, and takes no snapshots. */
 public abstract class LogJournalActor extends AbstractPersistentActor {
-    /** The last event of a log whose entity type or actor is being retired. It belongs to protocol version 5. */
+    /** The last event of a log whose entity type or actor is being retired. */
     protected static final String RETIREMENT_MARKER = "retired";
 
     /** Returns the logger for failures of the journal. It is Pekko's, which a simulation turns off because it injects such failures. */

@@ -25,7 +25,7 @@ import org.uitto.replicated.IdempotentRef;
 import org.uitto.replicated.ReplicationException;
 
 /**
- * The commands of one update, or of a put, which is an update that also creates. With an idempotency key, all are step 0, and the key stores only the outcome. Before protocol version 7, it stores
+ * The commands of one update, or of a put, which is an update that also creates. With an idempotency key, all are step 0, and the key stores only the outcome. A key from before protocol version 7 stores
  * the reply to the first read instead. Each later command is then a step with a key of its own, so a repeat gets the same replies.
  */
 final class RecordUpdate<T> {
@@ -125,7 +125,7 @@ final class RecordUpdate<T> {
 
     /**
      * Looks up the key of the next write, which an earlier call may have stored meanwhile. After step 0, only a fingerprint identifies that write,
-     * and a group before protocol version 7 answers with the current value if there is none.
+     * and a key from before protocol version 7 answers with the current value if there is none.
      */
     private CompletionStage<Optional<T>> refuseUnlessStored(Throwable refusal, Current<T> current, int step) {
         if (!hasKey || (step > 0 && !hasFingerprint)) {

@@ -15,7 +15,7 @@ import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.proxy.ReadOnlyRequest;
 import org.uitto.replicated.internal.shared.LogCommand;
 
-/** Reads the catalog of a shared log. Needs protocol version 7. */
+/** Reads the catalog of a shared log. */
 public final class CatalogQuery {
     private CatalogQuery() {}
 

@@ -4,7 +4,7 @@ import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.kryo.KryoSerializable;
 
-/** Asks a node for its setting {@code uitto.cluster}. Only a node that supports protocol version 6 understands it. */
+/** Asks a node for its setting {@code uitto.cluster}. */
 public record GetClusterName(ActorRef<String> replyTo) implements KryoSerializable, NoSerializationVerificationNeeded {
     public static final String ACTOR = "uitto-cluster-name";
 }

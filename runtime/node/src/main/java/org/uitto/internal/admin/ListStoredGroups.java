@@ -7,7 +7,7 @@ import org.uitto.log.GroupId;
 import org.uitto.node.GroupDirectory.Groups;
 
 /**
- * Asks a node of which groups its journal has data, whether or not it has started them. Belongs to protocol version 5.
+ * Asks a node of which groups its journal has data, whether or not it has started them.
  *
  * @param named the groups to check
  * @param includesUnstarted whether to check also all groups that the node does not run. If its journal cannot list them, the reply has {@link Groups#more}

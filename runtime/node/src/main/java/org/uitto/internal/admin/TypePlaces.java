@@ -17,6 +17,6 @@ public record TypePlaces(Map<GroupId, GroupId> logs, Map<GroupId, String> waitin
     public static final String ACTOR = "uitto-type-places";
     public static final TypePlaces NONE = new TypePlaces(Map.of(), Map.of());
 
-    /** The request. Only a node that supports protocol version 7 understands it. */
+    /** The request. */
     public record Get(ActorRef<TypePlaces> replyTo) implements KryoSerializable, NoSerializationVerificationNeeded {}
 }

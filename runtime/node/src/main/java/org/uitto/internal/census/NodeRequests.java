@@ -18,10 +18,10 @@ public interface NodeRequests {
     /** Requests the status of a started replica. Every release supports it. */
     CompletionStage<ReplicaStatus> status(GroupId group, String address, boolean withDigest, Duration timeout);
 
-    /** Requests a node's setting {@code uitto.cluster}. It must support protocol version 6. */
+    /** Requests a node's setting {@code uitto.cluster}. */
     CompletionStage<String> clusterName(String address, Duration timeout);
 
-    /** Lists which of the named groups, and optionally of all unstarted ones, the journal has. Needs protocol version 5. */
+    /** Lists which of the named groups, and optionally of all unstarted ones, the journal has. */
     CompletionStage<Groups> storedGroups(
             String address, List<GroupId> named, boolean includesUnstarted, Duration timeout);
 }

@@ -10,7 +10,7 @@ import org.uitto.log.NodeId;
  * @param isListed whether it is in {@code uitto.members}
  * @param isForgotten whether it has left the cluster; the entry then stays, to supersede the older ones
  * @param isDisposed whether an operator has forgotten it, and so takes care of its disk. Without {@code isForgotten}, it means
- *     {@link #isRetiring}, from protocol version 5
+ *     {@link #isRetiring}
  * @param version orders the entries of this node; 0 if it is only named in a setting or in the configuration of a group
  */
 public record NodeRecord(

@@ -10,7 +10,7 @@ import org.uitto.balance.NodesStatus;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 
-/** The protocol of the actor {@link #ACTOR} on each node. It belongs to protocol version 4. */
+/** The protocol of the actor {@link #ACTOR} on each node. */
 public interface RegistryMessage extends NoSerializationVerificationNeeded, DeadLetterSuppression {
     String ACTOR = "uitto-nodes";
 

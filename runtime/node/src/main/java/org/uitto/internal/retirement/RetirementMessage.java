@@ -7,7 +7,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
 
-/** The protocol of the actor {@link #ACTOR} on each node. It belongs to protocol version 5. */
+/** The protocol of the actor {@link #ACTOR} on each node. */
 public sealed interface RetirementMessage extends NoSerializationVerificationNeeded {
     String ACTOR = "uitto-retirement";
 

@@ -45,7 +45,7 @@ public final class StoredGroups {
         return ids.thenApply(all -> Optional.of(groupsOf(node, all))).exceptionally(failure -> {
             system.log()
                     .warn(
-                            "Cannot list the groups in journal {}: {}. New groups start at protocol version 1 unless a"
+                            "Cannot list the groups in journal {}: {}. New groups start at protocol version 8 unless a"
                                     + " running group has a higher one; see docs/reference/earlier-versions.md.",
                             plugin,
                             failure.getMessage());

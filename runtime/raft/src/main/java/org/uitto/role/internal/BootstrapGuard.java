@@ -137,8 +137,7 @@ final class BootstrapGuard {
             node.logger()
                     .warn(
                             "Node {} does not bootstrap group {} yet: it may exist on the nodes at {}, which are unreachable or have"
-                                    + " not loaded their data. Start them. If they are gone permanently, run \"nodes forget\" or, before protocol version 4, remove them from uitto.members and"
-                                    + " uitto.contact-points, and restart this node.",
+                                    + " not loaded their data. Start them. If they are gone permanently, run \"nodes forget\".",
                             node.setup.self(),
                             node.setup.group(),
                             node.setup.transport().unconfirmedNodes());

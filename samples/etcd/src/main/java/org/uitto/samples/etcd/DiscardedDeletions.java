@@ -14,7 +14,7 @@ import java.util.List;
  *
  * @param firstRevision the first revision that it covers; it ends before the oldest retained one
  * @param prefixes in key order
- * @param isReplicated whether it is the same on all replicas and part of their snapshots, which needs protocol version 3;
+ * @param isReplicated whether it is the same on all replicas and part of their snapshots;
  *     otherwise it starts again whenever a replica loads a snapshot
  */
 record DiscardedDeletions(long firstRevision, List<Prefix> prefixes, boolean isReplicated) {

@@ -82,10 +82,10 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
     /** Revokes a lease and deletes its keys. */
     record Revoke(long lease, ActorRef<Answer> replyTo) implements Command {}
 
-    /** Changes users or roles. Needs protocol version 3. */
+    /** Changes users or roles. */
     record ChangeAuth(AuthChange change, ActorRef<Answer> replyTo) implements Command {}
 
-    /** Executes {@code command} for a {@link Caller}; any other command is anonymous. Needs protocol version 3. */
+    /** Executes {@code command} for a {@link Caller}; any other command is anonymous. */
     record Authenticated(String user, long passwordRevision, Command command) implements Command {
         @Override
         public @Nullable ActorRef<Answer> replyTo() {
@@ -93,10 +93,10 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
         }
     }
 
-    /** Adds a part of an etcd snapshot, unless the store has it already. Needs protocol version 3. */
+    /** Adds a part of an etcd snapshot, unless the store has it already. */
     record Import(ImportBatch batch, ActorRef<Answer> replyTo) implements Command {}
 
-    /** Records the tokens that a node's clients have used. Needs protocol version 4. */
+    /** Records the tokens that a node's clients have used. */
     record RenewTokens(TokensUsed use, ActorRef<Answer> replyTo) implements Command {}
 
     /** Requests the store's position. */
@@ -118,7 +118,7 @@ final class RevisionedStore extends ReplicatedBehavior<RevisionedStore.Command, 
     /** Revisions before {@code revision} were discarded. */
     record Compacted(long revision) implements Event {}
 
-    /** The store's {@link DiscardedDeletions} start again, and are replicated from now on. Needs protocol version 3. */
+    /** The store's {@link DiscardedDeletions} start again, and are replicated from now on. */
     record DeletionSummaryStarted() implements Event {}
 
     /** A lease was created. */

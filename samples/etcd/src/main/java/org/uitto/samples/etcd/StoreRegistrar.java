@@ -138,14 +138,13 @@ public final class StoreRegistrar implements KryoRegistrar {
 
     /**
      * Writes a store as the keys at its oldest revision, the changes of each later revision, and the leases. A lease's
-     * keys are derived from the latest revision. Users and the progress of an import come first, and only if there are any, which
-     * needs protocol version 3.
+     * keys are derived from the latest revision. Users and the progress of an import come first, and only if there are any.
      */
     private static final class StoreSerializer extends ImmutableSerializer<Store> {
         /** Takes the place of the position, which is never negative. */
         private static final long EXTENDED = -1;
 
-        /** Announces the uses of tokens, which precede everything else. Needs protocol version 4. */
+        /** Announces the uses of tokens, which precede everything else. */
         private static final long WITH_TOKEN_USES = -2;
 
         private final KryoLimits limits;

@@ -110,7 +110,7 @@ public final class RebuildClient {
                 .thenApply(reply -> accepted(reply, "Cannot repair " + key.name() + " \"" + entityId + "\""));
     }
 
-    /** Logs in as an operator if the leader of one group asks for it, with a request that nodes of protocol version 4 know too. */
+    /** Logs in as an operator if the leader of one group asks for it. */
     public CompletionStage<?> login() {
         return askLeader("", Optional.empty()); // No entity has this id.
     }

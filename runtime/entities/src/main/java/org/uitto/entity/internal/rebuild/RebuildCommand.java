@@ -43,7 +43,7 @@ public sealed interface RebuildCommand<Command> extends EntityCommand<Command> {
     }
 
     /**
-     * Requests a part of a page of JSON lines. Protocol version 5.
+     * Requests a part of a page of JSON lines.
      *
      * @param readerId identifies the page among those that the leader keeps
      * @param offset the number of its characters that the reader has
@@ -59,7 +59,7 @@ public sealed interface RebuildCommand<Command> extends EntityCommand<Command> {
     }
 
     /**
-     * Replaces an entity's state, or deletes the entity. Protocol version 6.
+     * Replaces an entity's state, or deletes the entity.
      *
      * @param json the new state; empty for a deletion
      * @param code that of the preview to commit; empty for a preview

@@ -6,7 +6,7 @@ import org.uitto.entity.EntityCommand;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.internal.machine.AlwaysAdmitted;
 
-/** The commands that copy the entities of a move. All need protocol version 7, and are idempotent. */
+/** The commands that copy the entities of a move. All are idempotent. */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 @AlwaysAdmitted
 public sealed interface MoveCommand<Command> extends EntityCommand<Command> {

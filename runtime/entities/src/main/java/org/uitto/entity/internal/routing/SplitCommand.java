@@ -9,13 +9,13 @@ import org.uitto.entity.internal.layout.Split;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.internal.machine.AlwaysAdmitted;
 
-/** The commands that carry out a split, or query a type that has splits. All need protocol version 3, and are idempotent. */
+/** The commands that carry out a split, or query a type that has splits. All are idempotent. */
 @AlwaysAdmitted
 public sealed interface SplitCommand<Command> extends EntityCommand<Command> {
     /** Requests the layout from the first group. */
     record GetLayout<Command>(ActorRef<GroupLayout> replyTo) implements SplitCommand<Command> {}
 
-    /** Requests the slices that a group takes itself to own. Its nodes must support protocol version 4. */
+    /** Requests the slices that a group takes itself to own. */
     record GetSlices<Command>(ActorRef<Slices> replyTo) implements SplitCommand<Command> {}
 
     /**

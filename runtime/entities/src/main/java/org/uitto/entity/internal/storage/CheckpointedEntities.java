@@ -11,7 +11,7 @@ import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.internal.machine.StateStore;
 
-/** The value of a snapshot whose entities are in the files of a checkpoint. Needs protocol version 4. */
+/** The value of a snapshot whose entities are in the files of a checkpoint. */
 public final class CheckpointedEntities implements KryoSerializable, StateStore.Checkpoint {
     /** The state without what is stored. */
     private final EntityTable resident;

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 
 /**
- * How far the new group of a move has copied the entities; protocol version 7.
+ * How far the new group of a move has copied the entities.
  *
  * @param moveId 0 before the first page
  * @param position where the next {@link MovePage} starts

@@ -16,7 +16,7 @@ import scala.collection.immutable.TreeMap;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * The data that a new leader needs to continue the activation of an entity. Needs protocol version 4.
+ * The data that a new leader needs to continue the activation of an entity.
  *
  * @param isRemembered whether the entity is started without a command
  * @param stash the stashed commands of clients, by ascending numbers
@@ -27,7 +27,7 @@ public record DurableMailbox(boolean isRemembered, TreeMap<Long, StoredValue> st
     /** The class id of the stashed firings of repeating timers. */
     public static final int FIRING_KRYO_ID = 627;
 
-    /** The number with which an {@link Unstashed} event removes all of them, at the end of a life. Needs protocol version 5. */
+    /** The number with which an {@link Unstashed} event removes all of them, at the end of a life. */
     public static final long ALL_FIRINGS = 0;
 
     public boolean hasFirings() {

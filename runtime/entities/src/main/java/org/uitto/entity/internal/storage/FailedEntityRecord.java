@@ -25,7 +25,7 @@ import scala.collection.immutable.Vector$;
  * cannot be serialized stays an object, and prevents snapshots.
  */
 public final class FailedEntityRecord extends EntityRecord {
-    /** The class id that marks it in a snapshot: that of null, which is never a state. Protocol version 3. */
+    /** The class id that marks it in a snapshot: that of null, which is never a state. */
     static final int CLASS_ID = -1;
 
     /** Null if the entity had no event before the pending ones. */

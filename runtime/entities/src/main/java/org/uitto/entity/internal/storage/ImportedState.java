@@ -5,7 +5,7 @@ import org.uitto.replicated.internal.behavior.StateReplacement;
 
 /**
  * An imported snapshot, which replaces the state of an entity. It is sent and logged in place of an old event, but reaches neither the
- * event handler nor an event stream. Needs protocol version 3.
+ * event handler nor an event stream.
  *
  * @param state the state after the events that the snapshot covers
  */

@@ -4,7 +4,7 @@ import org.uitto.store.internal.rows.RowKey;
 import org.uitto.store.internal.rows.RowKind;
 import org.uitto.store.internal.rows.Rows;
 
-/** The kinds of rows of unique constraints; protocol version 6. All are in slice 0, so that an erasure compacts only one part of a store. */
+/** The kinds of rows of unique constraints. All are in slice 0, so that an erasure compacts only one part of a store. */
 public final class UniqueRows {
     /** The only resident row: all constraints that the type has ever had. */
     public static final RowKey CONSTRAINTS = new RowKind(81).first(0);

@@ -5,7 +5,7 @@ package org.uitto.entity.internal.timers;
  * it is handled only if the state still declares it.
  */
 public record FiredTimer(long keyHash) {
-    /** Returns the number that replaces the hash among the stored deadlines while the timer is stashed. Needs protocol version 5. */
+    /** Returns the number that replaces the hash among the stored deadlines while the timer is stashed. */
     public static long marked(long keyHash) {
         return ~keyHash;
     }

@@ -3,8 +3,7 @@ package org.uitto.entity.internal.timers;
 import org.uitto.kryo.KryoSerializable;
 
 /**
- * The command of a repeating timer in a replicated stash. Unlike a client's command, it ends with the life of its entity. Needs protocol
- * version 5.
+ * The command of a repeating timer in a replicated stash. Unlike a client's command, it ends with the life of its entity.
  */
 public record RepeatedFiring(Object command) implements KryoSerializable {
     /** Returns the timer's command if {@code stashed} is a firing, or else {@code stashed}. */

@@ -9,7 +9,7 @@ import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.internal.part.Transact;
 
-/** The reads with which a transaction protects the result of a query. Only a leader serves them; protocol version 7. */
+/** The reads with which a transaction protects the result of a query. Only a leader serves them. */
 public interface RangeCommand<Command> extends EntityCommand<Command> {
     /** The doubt of a leader that cannot compute the rows of a change. Callers recognize this text. */
     String LACKS_VIEW = "the leader's release lacks this version of the view";

@@ -11,7 +11,7 @@ import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.machine.AlwaysAdmitted;
 
-/** The requests that concern unique constraints; protocol version 6. */
+/** The requests that concern unique constraints. */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 public interface UniqueCommand<Command> extends EntityCommand<Command> {
     /** Reads the owner of a key. */

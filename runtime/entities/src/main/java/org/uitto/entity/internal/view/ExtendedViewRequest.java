@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityCommand;
 
 /**
- * A {@link ViewRequest} with the options of protocol version 6.
+ * A {@link ViewRequest} with further options.
  *
  * @param skipsFailed whether the replica lists the entities whose rows are unknown, instead of refusing
  * @param prefixes the prefixes to merge, if any. The bounds then follow each, and the reply has {@linkplain MergedPositions merged positions}

@@ -4,7 +4,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.entity.EntityCommand;
 
 /**
- * Reads some rows of a view from one group. Needs protocol version 5, and is only valid as a read.
+ * Reads some rows of a view from one group. It is only valid as a read.
  *
  * @param version {@link #LATEST} for the highest that the replica has
  * @param endSlice the end of the slices to read, exclusive, which the group must own

@@ -28,7 +28,7 @@ public final class ErrorReplies {
 
     private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
 
-    /** A reply that Pekko's remoting carries to a client of protocol version 5, which reads it as the original {@code StatusReply}. */
+    /** A reply that Pekko's remoting carries to a client, which reads it as the original {@code StatusReply}. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     public record ErrorReply(String message, String className, byte[] exception) implements KryoSerializable {
         public void write(Output output) {

@@ -7,7 +7,7 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
 /**
  * The form of an {@link InPart} among the values of a {@link ValueCodec}: a value with a reserved serializer id, the part as its manifest, and the inner value as its bytes.
- * A replica can thus select and carry the events of a part without their classes. Needs protocol version 7.
+ * A replica can thus select and carry the events of a part without their classes.
  *
  * <p>A frame without an inner value reads as a {@link Blank}. In a page of events, it shows that events of its part were not retained.
  *

@@ -14,7 +14,7 @@ import org.uitto.store.internal.rows.Rows;
 
 /**
  * An event that adds, replaces and removes rows, in any group. It follows the other events of its command, and is left out of event
- * pages. Needs protocol version 4.
+ * pages.
  *
  * @param impact other than none if the replicas must purge the earlier rows from their logs and snapshots
  * @param erasureId stands for an entity id in the progress of that purge; otherwise empty

@@ -11,7 +11,7 @@ public interface StoredValues {
     /** Returns the rows, which hold durable messages and the replies of idempotency keys. */
     Rows rows();
 
-    /** Returns a copy with the result of updates to {@link #rows}. Needs protocol version 4. */
+    /** Returns a copy with the result of updates to {@link #rows}. */
     StoredValues withRows(Rows next);
 
     /** Returns the rows of any state of a group. */

@@ -11,7 +11,7 @@ import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.Route;
 import org.uitto.replicated.internal.machine.Slices;
 
-/** The requests that every group of protocol version 4 serves for durable messages. */
+/** The requests that every group serves for durable messages. */
 @AlwaysAdmitted
 public sealed interface MessageCommand extends KryoSerializable, EntityAddressing.Addressed {
     /**
@@ -62,7 +62,7 @@ public sealed interface MessageCommand extends KryoSerializable, EntityAddressin
     record GetStatus(int limit, ActorRef<MessageStatus> replyTo) implements MessageCommand {}
 
     /**
-     * A read of one message, with the token of an operator's login at the leader. Needs protocol version 7.
+     * A read of one message, with the token of an operator's login at the leader.
      *
      * @param id that of a {@link MessageStatus.Problem}
      */
@@ -95,7 +95,7 @@ public sealed interface MessageCommand extends KryoSerializable, EntityAddressin
      */
     record RetryOrDiscard(Optional<String> id, boolean discards, ActorRef<Integer> replyTo) implements Resolve {}
 
-    /** Discards with the token of an operator's login at the leader. Only for a leader that supports protocol version 5. */
+    /** Discards with the token of an operator's login at the leader. */
     record Discard(Optional<String> id, String token, ActorRef<Integer> replyTo) implements Resolve {
         /** Omits the token, which is a secret. */
         @Override
@@ -106,7 +106,7 @@ public sealed interface MessageCommand extends KryoSerializable, EntityAddressin
 
     /**
      * Counts the undelivered messages for a retired type or actor, or removes its high-water marks and as many of them as fit into one log
-     * entry. The reply is their number. Needs protocol version 5.
+     * entry. The reply is their number.
      *
      * @param token that of an operator's login at the leader, if it {@code forgets}
      */

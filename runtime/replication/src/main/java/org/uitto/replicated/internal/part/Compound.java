@@ -3,7 +3,7 @@ package org.uitto.replicated.internal.part;
 import java.util.List;
 import org.uitto.kryo.KryoSerializable;
 
-/** A value that contains several commands or replies, each of which is serialized and checked as if it were alone. Needs protocol version 7. */
+/** A value that contains several commands or replies, each of which is serialized and checked as if it were alone. */
 public interface Compound {
     /** The remaining fields of a compound value. */
     interface Header extends KryoSerializable {

@@ -132,7 +132,7 @@ public sealed interface ProxyInput extends NoSerializationVerificationNeeded, De
         INSTANCE
     }
 
-    /** The proxy's group is a part of the shared log whose group is {@code log}. Needs protocol version 7. */
+    /** The proxy's group is a part of the shared log whose group is {@code log}. */
     record Aliased(GroupId log) implements FromReplica {}
 
     /**

@@ -13,7 +13,7 @@ import org.apache.pekko.util.ByteString;
 import org.uitto.kryo.KryoLimits;
 
 /**
- * The optional fields of a message in protocol version 4. A reader ignores the tags that it does not know, so a field can be
+ * The optional fields of a message. A reader ignores the tags that it does not know, so a field can be
  * added without a new version if it is safe to ignore. A tag may repeat, and never gets another meaning. Not thread-safe.
  *
  * <p>Layout: the count, and for each field its tag, its length and its bytes. Numbers are varints, and text is UTF-8.

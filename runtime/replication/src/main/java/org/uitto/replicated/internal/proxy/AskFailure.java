@@ -9,7 +9,7 @@ import org.uitto.replicated.internal.protocol.TaggedFields;
 
 /**
  * Fails an ask in another actor system that no proxy waits for any more. It is deserialized as {@link #toStatus}, because Pekko cannot
- * serialize that exception. Needs protocol version 5.
+ * serialize that exception.
  */
 public record AskFailure(Rejection reason) implements KryoSerializable {
     /** Returns the message that fails an ask with the exception that a proxy would report. */

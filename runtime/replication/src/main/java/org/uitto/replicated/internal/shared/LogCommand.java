@@ -5,7 +5,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.internal.machine.AlwaysAdmitted;
 
-/** The commands of a shared log itself, with their reply and their event. They need protocol version 7. */
+/** The commands of a shared log itself, with their reply and their event. */
 @AlwaysAdmitted
 public sealed interface LogCommand {
     /** Adds those of the parts that the log lacks, and that its leader runs. The sender has checked that no other group has their data. */

@@ -27,8 +27,7 @@ import org.uitto.replicated.internal.shared.StoredPart.Range;
 import org.uitto.replicated.internal.shared.StoredPart.Section;
 
 /**
- * Encodes a {@link SharedState} for a snapshot, so that it can be read without the classes of any part. Needs protocol
- * version 7.
+ * Encodes a {@link SharedState} for a snapshot, so that it can be read without the classes of any part.
  *
  * <p>Layout: the number of parts. Then for each part: {@link TaggedFields} with its row of the catalog and the manifest
  * of its state, if it has one; the bytes of that state in chunks, the last of which is empty; its schemas; the number

@@ -157,13 +157,14 @@ class CommandOrderTest {
 
     @Test
     void aWriteWaitsUntilAReplyThatIsTooLargeForTheLogIsAcknowledged() {
-        Words.Command grow = new Words.Act((effect, _) -> effect.persist(new Words.Said("x".repeat(600))));
+        harness.acknowledges = true;
+        Words.Command grow = new Words.Act((effect, _) -> effect.persist(new Words.Said("x".repeat(140_000))));
         harness.sendLocal(grow, grow);
         harness.committed(harness.proposed());
 
         harness.sendLocal(harness.recall(), grow);
         confirm(); // No proposal precedes it.
-        assertEquals(1_201, harness.reply().length());
+        assertEquals(280_001, harness.reply().length());
         harness.replica.tell(new Acknowledgement(SESSION, 4, new BitSet()));
 
         assertEquals(1, harness.proposed().payloads().count());

@@ -13,7 +13,7 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 import org.uitto.kryo.KryoLimits;
 
-/** The stored form of users, roles and their changes. It belongs to protocol version 3. */
+/** The stored form of users, roles and their changes. */
 public final class AuthCodec {
     private final KryoLimits limits;
 

@@ -19,7 +19,7 @@ public enum ReplicatedConfig {
     HASH_MAX_LISTPACK_VALUE(64),
     /** The memory limit, if lower than the nodes' own setting; 0 to use that setting. */
     MAXMEMORY(0),
-    /** The enabled keyspace notifications, one bit for each of Redis' flags. Needs protocol version 3. */
+    /** The enabled keyspace notifications, one bit for each of Redis' flags. */
     NOTIFY_KEYSPACE_EVENTS(0),
     STREAM_NODE_MAX_BYTES(4096),
     STREAM_NODE_MAX_ENTRIES(100),

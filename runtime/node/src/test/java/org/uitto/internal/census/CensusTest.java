@@ -56,7 +56,6 @@ class CensusTest {
         OptionalInt version = OptionalInt.of(ProtocolVersion.PRESENT);
         boolean canList = true;
         Runnable onJournalRequest = () -> {};
-        int journalRequestCount;
 
         @Override
         public CompletionStage<Groups> directory(String address, Duration timeout) {
@@ -102,7 +101,6 @@ class CensusTest {
         @Override
         public CompletionStage<Groups> storedGroups(
                 String address, List<GroupId> named, boolean includesUnstarted, Duration timeout) {
-            journalRequestCount++;
             return completedFuture(named)
                     .thenRun(onJournalRequest)
                     .thenApply(_ -> new Groups(

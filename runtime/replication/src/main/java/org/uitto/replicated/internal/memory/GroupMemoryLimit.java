@@ -37,7 +37,6 @@ public final class GroupMemoryLimit {
     private final NodeId self;
     private final HeapMonitor heap;
     private final TimerScheduler<ReplicaInput> scheduler;
-    private final ActorContext<ReplicaInput> context;
     private final Supplier<Optional<String>> leaderContact;
     private final BiConsumer<String, ReplicaInput> network;
     private final LongSupplier nanoTime;
@@ -61,7 +60,6 @@ public final class GroupMemoryLimit {
         this.self = self;
         this.heap = HeapMonitor.get(context.getSystem());
 
-        this.context = context;
         this.scheduler = scheduler;
         this.leaderContact = leaderContact;
         this.network = network;

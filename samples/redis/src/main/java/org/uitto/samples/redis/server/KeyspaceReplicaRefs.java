@@ -82,9 +82,7 @@ final class KeyspaceReplicaRefs {
         ScriptCommands.addTo(commands, new GroupScriptHost(server, settings, group.number));
         ReplicaSetup setup = new ReplicaSetup(
                 node, commands, groups.size() > 1, state -> isFull(group, state), clock, server.statistics().keyspace);
-        ReplicatedRedis replica = new ReplicatedRedis(setup, group);
-        group.replica = replica;
-        return replica;
+        return new ReplicatedRedis(setup, group);
     }
 
     /**
@@ -211,7 +209,6 @@ final class KeyspaceReplicaRefs {
         private final int number;
         private final RequestBatcher batcher;
         private final LocalWaiters waiters;
-        private volatile @Nullable ReplicatedRedis replica;
         private volatile Keyspace latest = Keyspace.EMPTY;
         private volatile boolean hasRecovered;
 

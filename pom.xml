@@ -112,7 +112,9 @@
     <shade.skip>false</shade.skip>
     <!-- When the source and Javadoc jars are built; see the profiles release and library. -->
     <documentation.phase>none</documentation.phase>
-    <!-- When the list of API types is read for the Javadoc. -->
+    <!-- The list of API types, as the modules below runtime find it, the folders with their sources, and when the Javadoc reads them. -->
+    <api.list>../api.txt</api.list>
+    <api.folders>src/main/java</api.folders>
     <api.phase>none</api.phase>
     <!-- When the jar of the test classes is built, for a module whose fixtures the modules above it use. -->
     <tests.jar.phase>none</tests.jar.phase>
@@ -374,7 +376,7 @@
           </configuration>
         </plugin>
         <plugin>
-          <!-- Turns the list of API types into the property api.sources, for the Javadoc of a module that declares this plugin. -->
+          <!-- Copies the sources of the listed API types to target/api, for the Javadoc of a module that declares this plugin. -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
           <version>3.2.0</version>
@@ -386,9 +388,8 @@
                 <goal>run</goal>
               </goals>
               <configuration>
-                <exportAntProperties>true</exportAntProperties>
                 <target>
-                  <loadfile property="api.sources" srcFile="${project.parent.basedir}/runtime/api.txt" encoding="UTF-8">
+                  <loadfile property="api.sources" srcFile="${api.list}" encoding="UTF-8">
                     <filterchain>
                       <linecontainsregexp>
                         <regexp pattern="^org"/>
@@ -399,6 +400,10 @@
                       </tokenfilter>
                     </filterchain>
                   </loadfile>
+                  <delete dir="${project.build.directory}/api"/>
+                  <copy todir="${project.build.directory}/api">
+                    <multirootfileset basedirs="${api.folders}" includes="${api.sources}"/>
+                  </copy>
                 </target>
               </configuration>
             </execution>

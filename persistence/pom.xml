@@ -16,6 +16,7 @@
 
   <properties>
     <module.name>org.uitto.persistence</module.name>
+    <api.list>../runtime/api.txt</api.list>
     <tests.at-once>2</tests.at-once>
   </properties>
 
@@ -89,7 +90,7 @@
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
           <legacyMode>true</legacyMode>
-          <sourceFileIncludes>${api.sources}</sourceFileIncludes>
+          <sourcepath>${project.build.directory}/api</sourcepath>
           <additionalDependencies>
             <!-- The classes that the shown ones name and that are not shown themselves. -->
             <additionalDependency>

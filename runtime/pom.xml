@@ -16,6 +16,8 @@
 
   <properties>
     <module.name>org.uitto.runtime</module.name>
+    <api.list>api.txt</api.list>
+    <api.folders>raft/src/main/java,replication/src/main/java,node/src/main/java,entities/src/main/java</api.folders>
     <tests.at-once>2</tests.at-once>
   </properties>
 
@@ -233,9 +235,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
-          <sourcepath>core/src/main/java;raft/src/main/java;replication/src/main/java;node/src/main/java;entities/src/main/java</sourcepath>
-          <legacyMode>true</legacyMode> <!-- Single files can be left out, and packages be grouped, only so. -->
-          <sourceFileIncludes>${api.sources}</sourceFileIncludes>
+          <legacyMode>true</legacyMode> <!-- Packages can be grouped only so. -->
+          <sourcepath>${project.build.directory}/api</sourcepath>
           <groups>
             <group>
               <title>For applications</title>

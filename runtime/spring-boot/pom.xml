@@ -127,7 +127,7 @@
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
           <legacyMode>true</legacyMode> <!-- Pekko's and Spring's jars cannot all be on the module path. -->
-          <sourceFileIncludes>${api.sources}</sourceFileIncludes>
+          <sourcepath>${project.build.directory}/api</sourcepath>
           <additionalDependencies>
             <!-- The classes that the shown ones name and that are not shown themselves. -->
             <additionalDependency>

@@ -99,7 +99,7 @@
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
           <legacyMode>true</legacyMode>
-          <sourceFileIncludes>${api.sources}</sourceFileIncludes>
+          <sourcepath>${project.build.directory}/api</sourcepath>
           <additionalDependencies>
             <!-- The classes that the shown ones name and that are not shown themselves. -->
             <additionalDependency>

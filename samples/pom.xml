@@ -201,6 +201,23 @@
       <artifactId>pekko-projection-eventsourced_${scala.binary}</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- To run the examples of the last release. -->
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-csv</artifactId>
+      <version>${commons-csv.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-sdk-testing</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.uitto</groupId>
       <artifactId>uitto-test-support</artifactId>

@@ -43,8 +43,8 @@ public record Configuration(
         SortedMap<NodeId, Member> members,
         int version) {
     /** The configuration of a node that has not heard from its group yet. */
-    public static final Configuration UNKNOWN =
-            new Configuration(new TreeSet<>(), new TreeSet<>(), new TreeSet<>(), new TreeMap<>());
+    public static final Configuration UNKNOWN = new Configuration(
+            new TreeSet<>(), new TreeSet<>(), new TreeSet<>(), new TreeMap<>(), ProtocolVersion.FIRST);
 
     private static final int LAYOUT = 2;
 
@@ -81,15 +81,6 @@ public record Configuration(
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
     }
 
-    /** Creates a configuration with the first protocol version. */
-    public Configuration(
-            SortedSet<NodeId> voters,
-            SortedSet<NodeId> outgoing,
-            SortedSet<NodeId> target,
-            SortedMap<NodeId, Member> members) {
-        this(voters, outgoing, target, members, ProtocolVersion.FIRST);
-    }
-
     /**
      * Returns a configuration of these voters, with unknown addresses and storage ids.
      *
@@ -109,7 +100,11 @@ public record Configuration(
             throw new IllegalArgumentException("A group needs at least one voter");
         }
         return new Configuration(
-                new TreeSet<>(members.keySet()), new TreeSet<>(), new TreeSet<>(), new TreeMap<>(members));
+                new TreeSet<>(members.keySet()),
+                new TreeSet<>(),
+                new TreeSet<>(),
+                new TreeMap<>(members),
+                ProtocolVersion.FIRST);
     }
 
     /** Returns a copy in which the member {@code node} has the storage id {@code storage}. */
@@ -332,7 +327,7 @@ public record Configuration(
             addIf((roles & OUTGOING) != 0, outgoing, node);
             addIf((roles & TARGET) != 0, target, node);
         }
-        return new Configuration(voters, outgoing, target, members);
+        return new Configuration(voters, outgoing, target, members, ProtocolVersion.FIRST);
     }
 
     private static void addIf(boolean belongs, Set<NodeId> set, NodeId node) {

@@ -25,21 +25,12 @@ public record MembershipChange(
         int version) {
     /** The empty change, from which others are built. */
     public static final MembershipChange NONE =
-            new MembershipChange(new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false);
+            new MembershipChange(new TreeMap<>(), new TreeMap<>(), new TreeSet<>(), false, ProtocolVersion.FIRST);
 
     public MembershipChange {
         voters = Collections.unmodifiableSortedMap(new TreeMap<>(voters));
         learners = Collections.unmodifiableSortedMap(new TreeMap<>(learners));
         removed = Collections.unmodifiableSortedSet(new TreeSet<>(removed));
-    }
-
-    /** Creates a change that keeps the protocol version. */
-    public MembershipChange(
-            SortedMap<NodeId, Member> voters,
-            SortedMap<NodeId, Member> learners,
-            SortedSet<NodeId> removed,
-            boolean forced) {
-        this(voters, learners, removed, forced, ProtocolVersion.FIRST);
     }
 
     /** Returns a change that also makes {@code node} a voter. */

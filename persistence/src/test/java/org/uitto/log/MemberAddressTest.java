@@ -50,8 +50,8 @@ class MemberAddressTest {
                 new java.util.TreeSet<>(Set.of(A, B)),
                 new java.util.TreeSet<>(),
                 new java.util.TreeSet<>(),
-                new java.util.TreeMap<>(
-                        java.util.Map.of(A, Member.at("10.0.0.1:7351"), B, Member.at("10.0.0.2:7351"))));
+                new java.util.TreeMap<>(java.util.Map.of(A, Member.at("10.0.0.1:7351"), B, Member.at("10.0.0.2:7351"))),
+                ProtocolVersion.FIRST);
         MembershipChange moved = MembershipChange.NONE.replacing(A, A, Member.at("10.0.0.9:7351"));
 
         assertFalse(moved.isFulfilledBy(present));

@@ -35,6 +35,8 @@ class ReleasedApiTest {
                 Set.of(
                         "org.uitto.backup.RestoreChoice(java.util.Map, java.util.OptionalInt): CONSTRUCTOR_REMOVED",
                         "org.uitto.backup.RestoreChoice(java.util.Map, java.util.OptionalInt, boolean): CONSTRUCTOR_REMOVED",
+                        "org.uitto.log.Configuration(java.util.SortedSet, java.util.SortedSet, java.util.SortedSet, java.util.SortedMap): CONSTRUCTOR_REMOVED",
+                        "org.uitto.log.MembershipChange(java.util.SortedMap, java.util.SortedMap, java.util.SortedSet, boolean): CONSTRUCTOR_REMOVED",
                         "org.uitto.entity.transactions.BlockingTransactions.withIdempotencyKey(java.lang.String, java.lang.String): METHOD_REMOVED",
                         "org.uitto.entity.transactions.Transactions.withIdempotencyKey(java.lang.String, java.lang.String): METHOD_REMOVED"),
                 comparison.incompatibilities().stream()

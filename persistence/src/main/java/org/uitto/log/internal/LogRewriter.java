@@ -18,6 +18,7 @@ import org.uitto.log.LogPosition;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
 import org.uitto.log.Payloads;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.log.StorageId;
 
 /**
@@ -104,7 +105,7 @@ public final class LogRewriter {
         all.forEach((node, member) -> members.put(node, new Member(member.contact(), Optional.empty())));
         TreeSet<NodeId> voters = new TreeSet<>(List.of(first));
         TreeSet<NodeId> target = all.size() == 1 ? new TreeSet<>() : new TreeSet<>(all.keySet());
-        return new Configuration(voters, new TreeSet<>(), target, members).with(first, storage);
+        return new Configuration(voters, new TreeSet<>(), target, members, ProtocolVersion.FIRST).with(first, storage);
     }
 
     /**

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.uitto.log.Configuration;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.log.StorageId;
 import org.uitto.log.StorageRecord;
 
@@ -80,7 +81,8 @@ class StorageValuesTest {
                         new TreeSet<>(List.of(A)),
                         new TreeSet<>(),
                         new TreeSet<>(),
-                        new TreeMap<>(Map.of(B, Member.UNKNOWN))));
+                        new TreeMap<>(Map.of(B, Member.UNKNOWN)),
+                        ProtocolVersion.FIRST));
         assertThrows(IllegalArgumentException.class, () -> new StorageId(0));
         assertEquals(new StorageId(1), StorageId.drawn(0));
     }

@@ -31,16 +31,6 @@ public record NodeView(
         ProtocolLimits limits,
         long startedAtNanos,
         LongPredicate isHistoryCopied) {
-    /** Creates the view of a node that keeps no event history. */
-    public NodeView(
-            NodeId self,
-            Configuration initial,
-            LogView log,
-            StorageView storages,
-            ProtocolLimits limits,
-            long startedAtNanos) {
-        this(self, initial, log, storages, limits, startedAtNanos, _ -> true);
-    }
 
     /** Returns the current configuration: the newest in the log, committed or not (paper §6). */
     public Configuration configuration() {

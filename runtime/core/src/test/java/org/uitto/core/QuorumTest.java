@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.log.Configuration;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 
 /** Majorities, against their definition: more than half. */
 class QuorumTest {
@@ -102,7 +103,7 @@ class QuorumTest {
         }
         return voters.isEmpty()
                 ? randomConfiguration(random)
-                : new Configuration(voters, outgoing, new TreeSet<>(), members);
+                : new Configuration(voters, outgoing, new TreeSet<>(), members, ProtocolVersion.FIRST);
     }
 
     private static boolean decideNaively(Configuration configuration, Predicate<NodeId> agrees) {

@@ -54,7 +54,7 @@ final class SoloNode {
         this.self = self;
         this.log = log;
         this.storages = new FakeStorageView(self);
-        this.view = new NodeView(self, Configuration.of(voters), log, storages, limits, Long.MIN_VALUE / 2);
+        this.view = new NodeView(self, Configuration.of(voters), log, storages, limits, Long.MIN_VALUE / 2, _ -> true);
         this.state = state;
     }
 

@@ -75,8 +75,13 @@ final class Tutorial {
 
     /** Writes its files to {@code folder}, and returns them. */
     List<Path> writeTo(Path folder) throws IOException {
+        return writeTo(folder, text());
+    }
+
+    /** Like {@link #writeTo(Path)}, for the text of another version of the page. */
+    List<Path> writeTo(Path folder, String page) throws IOException {
         List<Path> written = new ArrayList<>();
-        for (Matcher files = FILE.matcher(text()); files.find(); ) {
+        for (Matcher files = FILE.matcher(page); files.find(); ) {
             Path file = folder.resolve(files.group(1));
             Files.createDirectories(file.getParent());
             written.add(Files.writeString(file, withFreePorts(files.group(2))));

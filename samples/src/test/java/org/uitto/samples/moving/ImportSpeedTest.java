@@ -48,8 +48,9 @@ class ImportSpeedTest {
                 copyFirstAccount();
                 EntityImport accounts = EntityImport.of(client, Account.KEY, "jdbc-read-journal");
 
-                assertEquals(new ImportOutcome(ACCOUNTS, 3L * ACCOUNTS, 0, Map.of()), timed("all", accounts));
-                assertEquals(new ImportOutcome(ACCOUNTS, 0, 0, Map.of()), timed("nothing new", accounts));
+                assertEquals(
+                        new ImportOutcome(ACCOUNTS, 3L * ACCOUNTS, 0, Map.of(), List.of()), timed("all", accounts));
+                assertEquals(new ImportOutcome(ACCOUNTS, 0, 0, Map.of(), List.of()), timed("nothing new", accounts));
 
                 assertEquals(
                         ACCOUNTS,

@@ -116,8 +116,8 @@ class MovedAccountsTest {
         get(former.pay("cleo", List.of(1L)));
         ImportOutcome last = get(accounts.finish());
 
-        assertEquals(new ImportOutcome(2, 3, 0, Map.of()), first);
-        assertEquals(new ImportOutcome(3, 2, 0, Map.of()), last);
+        assertEquals(new ImportOutcome(2, 3, 0, Map.of(), List.of()), first);
+        assertEquals(new ImportOutcome(3, 2, 0, Map.of(), List.of()), last);
         assertEquals(
                 Block.with("docs/guide/importing-events.md", "entities are complete")
                         .text(),
@@ -127,7 +127,7 @@ class MovedAccountsTest {
                 .entityRefFor(Account.KEY, "anna")
                 .<Long>askWithStatus(replyTo -> new Deposit(3, replyTo), TIMEOUT));
         assertEquals(80, balance);
-        assertEquals(new ImportOutcome(3, 0, 0, Map.of()), get(accounts.finish()));
+        assertEquals(new ImportOutcome(3, 0, 0, Map.of(), List.of()), get(accounts.finish()));
     }
 
     @Tag("thorough")

@@ -24,17 +24,12 @@ public record ImportOutcome(
         warnings = List.copyOf(warnings);
     }
 
-    /** Creates an outcome without warnings. */
-    public ImportOutcome(long entities, long events, long skipped, Map<String, String> reasons) {
-        this(entities, events, skipped, reasons, List.of());
-    }
-
     /** Returns whether no entity was skipped and there is no warning. */
     public boolean isComplete() {
         return skipped == 0 && warnings.isEmpty();
     }
 
-    /** Compares the counts and the reasons, but not the warnings, so that comparisons written before there were any still hold. */
+    /** Compares the counts and the reasons, but not the warnings. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof ImportOutcome outcome

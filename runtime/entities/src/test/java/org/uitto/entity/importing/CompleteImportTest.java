@@ -107,10 +107,11 @@ class CompleteImportTest {
 
         ImportOutcome outcome = get(adapted().finish());
 
-        assertEquals(new ImportOutcome(3, 1, 0, Map.of()), outcome);
+        assertEquals(new ImportOutcome(3, 1, 0, Map.of(), List.of()), outcome);
         assertTrue(outcome.isComplete(), outcome::toString);
         assertEquals(List.of(700L, 321L, 9L), List.of(add("only-snapshot", 0), add("both", 0), add("no-rows", 0)));
-        assertEquals(new ImportOutcome(3, 0, 0, Map.of()), get(adapted().finish()));
+        assertEquals(
+                new ImportOutcome(3, 0, 0, Map.of(), List.of()), get(adapted().finish()));
         assertEquals(
                 List.of(new Happened("both", new Till.Added(300))),
                 get(Events.of(system)
@@ -192,7 +193,7 @@ class CompleteImportTest {
     void readsHistoriesOfSeveralPages() throws Exception {
         persist(new FormerTill(persistenceId("anna"), "", NO_SNAPSHOT), Collections.nCopies(801, 1L));
 
-        assertEquals(new ImportOutcome(1, 801, 0, Map.of()), get(tills().run()));
+        assertEquals(new ImportOutcome(1, 801, 0, Map.of(), List.of()), get(tills().run()));
         assertEquals(801, add("anna", 0));
     }
 
@@ -213,7 +214,7 @@ class CompleteImportTest {
             sql("ALTER TABLE \"away\" RENAME TO \"event_journal\"");
         }
 
-        assertEquals(new ImportOutcome(2, 1, 0, Map.of()), get(tills().run()));
+        assertEquals(new ImportOutcome(2, 1, 0, Map.of(), List.of()), get(tills().run()));
     }
 
     @Test
@@ -231,7 +232,7 @@ class CompleteImportTest {
             return List.of(event);
         });
 
-        assertEquals(new ImportOutcome(5, 10, 0, Map.of()), get(splitting.finish()));
+        assertEquals(new ImportOutcome(5, 10, 0, Map.of(), List.of()), get(splitting.finish()));
 
         assertEquals(2, get(ClusterSharding.get(system).groups(key, TIMEOUT)).size());
         for (String id : ids) {

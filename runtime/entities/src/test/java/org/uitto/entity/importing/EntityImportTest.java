@@ -77,7 +77,7 @@ class EntityImportTest {
     }
 
     private static ImportOutcome complete(long entities, long events) {
-        return new ImportOutcome(entities, events, 0, Map.of());
+        return new ImportOutcome(entities, events, 0, Map.of(), List.of());
     }
 
     @Test

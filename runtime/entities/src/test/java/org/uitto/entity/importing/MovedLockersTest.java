@@ -266,7 +266,7 @@ class MovedLockersTest {
     }
 
     private static ImportOutcome complete(long entities, long events) {
-        return new ImportOutcome(entities, events, 0, Map.of());
+        return new ImportOutcome(entities, events, 0, Map.of(), List.of());
     }
 
     private static <T> T get(CompletionStage<T> stage) throws Exception {

@@ -127,13 +127,6 @@
       <version>${protobuf.version}</version>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <!-- For the manual's import of a CSV file. -->
-      <groupId>org.apache.commons</groupId>
-      <artifactId>commons-csv</artifactId>
-      <version>${commons-csv.version}</version>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <profiles>

@@ -95,6 +95,7 @@ class OperateTest {
                         "query",
                         "export",
                         "sql",
+                        "load",
                         "members",
                         "split",
                         "move",

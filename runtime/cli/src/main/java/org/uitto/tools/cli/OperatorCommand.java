@@ -13,6 +13,7 @@ import org.uitto.tools.operations.EraseCommand;
 import org.uitto.tools.operations.ExportCommand;
 import org.uitto.tools.operations.GroupsCommand;
 import org.uitto.tools.operations.IdsCommand;
+import org.uitto.tools.operations.LoadCommand;
 import org.uitto.tools.operations.MembersCommand;
 import org.uitto.tools.operations.MessagesCommand;
 import org.uitto.tools.operations.MoveCommand;
@@ -90,6 +91,7 @@ public final class OperatorCommand extends RootCommand implements ApplicationSet
                 .add("query", QueryCommand.class, "List the views of a type, or print the rows of one")
                 .add("export", ExportCommand.class, "Print all states or events of some types as JSON Lines")
                 .add("sql", SqlCommand.class, "Answer SQL queries from a copy of the entities")
+                .add("load", LoadCommand.class, "Import a CSV, JSON Lines or Parquet file as records")
                 .add("unique", UniqueKeysCommand.class, "Find a key, list duplicates, or allow a removal")
                 .add("rebuild", RebuildCommand.class, "Recompute the states of entities from their events")
                 .add("messages", MessagesCommand.class, "List, retry or discard durable messages")

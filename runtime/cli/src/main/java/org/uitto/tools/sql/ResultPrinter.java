@@ -38,8 +38,9 @@ public final class ResultPrinter {
     /** A wider cell shifts the rest of its row. */
     private static final int MAX_WIDTH = 60;
 
-    /** A spreadsheet may evaluate a cell that starts like this. */
-    private static final Pattern FORMULA = Pattern.compile("[\\t\\r\\n]|\\s*[=+\\-@\\uff1d\\uff0b\\uff0d\\uff20]");
+    /** A spreadsheet may evaluate a cell that starts like this. Its own apostrophes get another, so that a load can remove one. */
+    private static final Pattern FORMULA =
+            Pattern.compile("'*+(?:[\\t\\r\\n]|\\s*[=+\\-@\\uff1d\\uff0b\\uff0d\\uff20])");
 
     private static final JsonFactory JSON = JsonFactory.builder()
             .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS, JsonReadFeature.ALLOW_LEADING_DECIMAL_POINT_FOR_NUMBERS)
@@ -152,6 +153,11 @@ public final class ResultPrinter {
             return Objects.requireNonNullElse(cell, "");
         }
         return (FORMULA.matcher(cell).lookingAt() ? "\"'" : "\"") + cell.replace("\"", "\"\"") + '"';
+    }
+
+    /** Returns the text of a cell of CSV without the apostrophe that this class puts before a formula. */
+    public static String withoutFormulaGuard(String cell) {
+        return cell.startsWith("'") && FORMULA.matcher(cell).lookingAt() ? cell.substring(1) : cell;
     }
 
     private void printMeasured() {

@@ -23,17 +23,24 @@ public final class ProgressBar {
 
     /** Shows the share of the work that is done, from 0 to 1, and the number of lines so far. */
     public void show(double progress, long lineCount) {
+        show("", progress, lineCount);
+    }
+
+    /** Like {@link #show(double, long)}, for one of several steps. */
+    public void show(String step, double progress, long lineCount) {
         int percent = (int) Math.max(0, Math.min(100, 100 * progress));
         int filled = percent * WIDTH / 100;
         String bar = String.format(
                 Locale.ROOT,
-                "[%s%s] %3d %%  %,d lines",
+                "[%s%s] %3d %%  %,d lines%s",
                 "#".repeat(filled),
                 "-".repeat(WIDTH - filled),
                 percent,
-                lineCount);
-        shownLength = bar.length();
-        draw(bar);
+                lineCount,
+                step.isEmpty() ? "" : "  " + step);
+        String padded = bar + " ".repeat(Math.max(0, shownLength - bar.length()));
+        shownLength = padded.length();
+        draw(padded);
     }
 
     /** Removes the bar, so that other text can take its line. */

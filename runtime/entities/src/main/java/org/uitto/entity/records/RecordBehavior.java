@@ -7,11 +7,13 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.pattern.StatusReply;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.uitto.entity.Deletable;
 import org.uitto.entity.EntityContext;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.scan.RowReader;
 import org.uitto.entity.records.KeyedUpdate.Commit;
 import org.uitto.entity.records.KeyedUpdate.Committed;
 import org.uitto.entity.records.KeyedUpdate.Lookup;
@@ -143,6 +145,11 @@ public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordComma
                                         ? new Pending<>(current(stored))
                                         : pendingIfPresent(stored, current(stored)));
             case Commit<T> commit -> commit(stored, commit);
+            case RecordLoad.Describe<T> describe ->
+                Effect().reply(describe.replyTo(), RecordLoad.Schema.of(RowReader.of(recordClass)));
+            case RecordLoad.Check<T> check ->
+                Effect().reply(check.replyTo(), check.problems(RowReader.of(recordClass)));
+            case RecordLoad.Store<T> store -> load(stored, store);
             case Replace<T> replace -> {
                 Optional<Reply<T>> conflict = conflict(stored, replace.version(), replace.received());
                 yield conflict.isPresent()
@@ -150,6 +157,29 @@ public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordComma
                         : Effect().persist(changedTo(replace.value())).thenReply(replace.replyTo(), Replaced::new);
             }
         };
+    }
+
+    @SuppressWarnings("unchecked") // The reader builds the record class.
+    private Effect<Changed<T>, T> load(Optional<T> stored, RecordLoad.Store<T> store) {
+        T value;
+        try {
+            value = (T) RowReader.of(recordClass).read(store.hash(), store.row());
+        } catch (IllegalArgumentException e) {
+            return Effect().reply(store.replyTo(), StatusReply.error(String.valueOf(e.getMessage())));
+        }
+        if (stored.isEmpty()) {
+            return Effect().persist(changedTo(value)).thenReply(store.replyTo(), _ -> StatusReply.success(true));
+        }
+        // The equals of an ordinary class may compare only some fields, or none.
+        boolean isEqual = Arrays.equals(bytesOf(stored), bytesOf(Optional.of(value)))
+                || ((value instanceof Record || value instanceof scala.Product)
+                        && stored.get().equals(value));
+        return Effect()
+                .reply(
+                        store.replyTo(),
+                        isEqual
+                                ? StatusReply.success(false)
+                                : StatusReply.error("its id already has a record with other values"));
     }
 
     private Effect<Changed<T>, T> commit(Optional<T> stored, Commit<T> commit) {

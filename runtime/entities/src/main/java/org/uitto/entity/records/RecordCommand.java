@@ -17,7 +17,8 @@ public sealed interface RecordCommand<T> extends KryoSerializable
                 RecordCommand.Replace,
                 RecordCommand.Delete,
                 KeyedUpdate.Lookup,
-                KeyedUpdate.Commit {
+                KeyedUpdate.Commit,
+                RecordLoad {
     /** Stores a value unless the id has one, and replies whether it did. */
     record Create<T>(T value, ActorRef<Boolean> replyTo) implements RecordCommand<T>, RequiresAllFields {
         @Override

@@ -171,8 +171,9 @@ public final class JsonReader {
         return array;
     }
 
+    /** Returns a new, mutable collection or map of the JDK with a declared type; null if it knows none. */
     @SuppressWarnings("JdkObsolete") // A field may be declared as a LinkedList.
-    private static @Nullable Object emptyContainer(Class<?> type) {
+    public static @Nullable Object emptyContainer(Class<?> type) {
         return !ClassModel.isCollection(type)
                 ? null
                 : Stream.<Object>of(

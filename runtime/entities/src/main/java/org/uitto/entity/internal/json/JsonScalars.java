@@ -25,7 +25,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the values that {@link JsonWriter} writes as a number, a boolean or a string. */
-final class JsonScalars {
+public final class JsonScalars {
     private static final Map<Class<?>, Function<String, Object>> PARSERS = new HashMap<>();
 
     static {
@@ -58,7 +58,7 @@ final class JsonScalars {
 
     private JsonScalars() {}
 
-    static boolean includes(Class<?> type) {
+    public static boolean includes(Class<?> type) {
         return type.isEnum() || type.isPrimitive() || PARSERS.containsKey(type);
     }
 
@@ -67,7 +67,7 @@ final class JsonScalars {
      *
      * @param isName whether it is the name of a JSON field, which is a string even for a number
      */
-    static @Nullable Object read(Object json, Class<?> type, boolean isName) {
+    public static @Nullable Object read(Object json, Class<?> type, boolean isName) {
         Function<String, Object> parser =
                 PARSERS.get(MethodType.methodType(type).wrap().returnType());
         if (parser == null) {

@@ -171,7 +171,7 @@ abstract class ColumnWriter {
     }
 
     /** Scala 3 writes the type arguments only for the accessor. */
-    private static DeclaredType typeOf(FieldModel field) {
+    static DeclaredType typeOf(FieldModel field) {
         return field.type().getTypeParameters().length == 0
                         || !field.declaredType().arguments().isEmpty()
                 ? field.declaredType()

@@ -54,7 +54,7 @@ final class RowWriter {
         if (type == Done.class) {
             return row;
         }
-        boolean hasFields = ClassModel.of(type).isObject() && !Throwable.class.isAssignableFrom(type);
+        boolean hasFields = hasFields(type);
         if (hasFields && type != declared) {
             row.add("class", _ -> type.getName(), ColumnWriter.of(String.class));
         }
@@ -64,6 +64,19 @@ final class RowWriter {
             row.add("state", state, ColumnWriter.of(type));
         }
         return row;
+    }
+
+    /** Returns whether the fields of a class are columns, and not its whole value. */
+    static boolean hasFields(Class<?> type) {
+        return ClassModel.of(type).isObject() && !Throwable.class.isAssignableFrom(type);
+    }
+
+    /** Returns the shapes of the classes of states, each as a struct. */
+    Map<Class<?>, Column> columnsByClass() {
+        Map<Class<?>, Column> columns = new LinkedHashMap<>();
+        shapes.forEach((type, shape) -> columns.put(type, shape.columns().describe("")));
+        columns.remove(Done.class);
+        return columns;
     }
 
     /** Appends a line. Throws an {@link IllegalArgumentException} after a part of it if SQL cannot hold a value. */

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.uitto.internal.testing.Waiting.waitAtMost;
 
+import org.uitto.entity.transactions.Transactions;
+import org.uitto.entity.transactions.Transaction;
+import org.uitto.entity.transactions.Procedure;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -178,6 +181,37 @@ class SharedLogCommandsTest {
         assertRuns("messages discard shared-main " + id + " --yes", 0, "1 discarded");
         assertRuns("messages list entities-Stock", 0, "no pending messages");
         awaitStates(node, Map.of("Cart", "running", "Order", "running", "Stock", "running", "WishList", "running"));
+    }
+
+    record Failing() implements Procedure<Boolean> {
+        @Override
+        public Boolean run(Transaction tx) {
+            throw new IllegalStateException("out of order");
+        }
+    }
+
+    @Test
+    void anOperatorSeesAndResolvesAParkedCall() throws IOException {
+        ActorSystem<Void> node = stopLater(ConsoleNode.start(configure(""), 1));
+        add(node, ConsoleNode.CART, "cart-1", "Tea");
+        Transactions.of(node).run(tx -> {
+            tx.schedule("nightly", tx.now(), new Failing());
+            return true;
+        });
+        SimpleMeterRegistry registry = new SimpleMeterRegistry();
+        started.push(UittoMetrics.bind(node, registry)::close);
+        waitAtMost(TIMEOUT).until(() -> registry.get("uitto.messages.parked").gauge().value() == 1);
+
+        assertRuns("status", 0, "Scheduled calls of shared-main have failed (1 parked)");
+        assertRuns(
+                "messages",
+                0,
+                "shared-main: 1 scheduled calls are due or have failed (1 parked)",
+                "  call:nightly parked " + Failing.class.getName() + ": java.lang.IllegalStateException: out of order");
+        assertRuns("messages retry shared-main", 0, "1 retried");
+        assertRuns("messages discard shared-main call:nightly --yes", 0, "1 discarded");
+        assertRuns("messages retry shared-main call:nightly", 1, "nothing to retry");
+        assertFalse(assertRuns("status", 0).contains("Scheduled"));
     }
 
     @Test

@@ -29,6 +29,7 @@ final class HostedTypes {
     /** It is hosted beside {@link #records}. */
     private final SequenceChecker sequence;
 
+    private final ScheduleChecker schedule;
     private final EntityCluster cluster;
     private final SeededRandom random;
     private final boolean hasSharedLog;
@@ -47,6 +48,7 @@ final class HostedTypes {
         this.meter = new AddedType(cluster, "Meter", false, release -> release.has(Edit.ADD_SHARED_LOG));
         this.records = new RecordType(cluster);
         this.sequence = new SequenceChecker(cluster);
+        this.schedule = new ScheduleChecker(cluster);
         this.hasSharedLog = cluster.setup().sharing() != Sharing.NONE;
         this.lateChance = hasSharedLog && random.chance(0.5) ? 0.3 : 0;
     }
@@ -60,6 +62,8 @@ final class HostedTypes {
             return records.on(process.process());
         } else if (key.name().equals(Sequence.TYPE_NAME)) {
             return sequence.on(process.process());
+        } else if (key.equals(ScheduleChecker.KEY)) {
+            return schedule.on(process.process());
         }
         return added().stream()
                 .filter(type -> type.key.name().equals(key.name()))
@@ -84,6 +88,9 @@ final class HostedTypes {
         if (cluster.setup().isShared()) {
             types.add(random.below(types.size() + 1), records.on(process));
             types.add(sequence.on(process));
+        }
+        if (schedule.isEnabled) {
+            types.add(schedule.on(process));
         }
         for (SimulatedEntityType<?> type : types) {
             if (mayBeLate
@@ -113,6 +120,7 @@ final class HostedTypes {
 
     /** May send a command to each type that shares the log. */
     void send(EntityProcess sender) {
+        schedule.send(sender.process());
         for (AddedType type : hasSharedLog ? added() : List.<AddedType>of()) {
             if (type.isIn(sender.process()) && random.chance(0.3)) {
                 boolean mustSucceed = cluster.isFailureFree();
@@ -146,6 +154,7 @@ final class HostedTypes {
 
     void checkStreams() {
         added().stream().filter(type -> hasSharedLog && type.isDeployed()).forEach(AddedType::checkStream);
+        schedule.check();
     }
 
     List<Runnable> checkpoints() {

@@ -49,7 +49,7 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: A durable message on node {{ $labels.node }} has been pending for more than 5 minutes.
+          summary: A durable message or a due call on node {{ $labels.node }} has been pending for more than 5 minutes.
 
       - alert: UittoMessageGap
         expr: uitto_messages_gaps > 0

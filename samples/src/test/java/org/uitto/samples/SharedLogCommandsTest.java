@@ -6,9 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.uitto.internal.testing.Waiting.waitAtMost;
 
-import org.uitto.entity.transactions.Transactions;
-import org.uitto.entity.transactions.Transaction;
-import org.uitto.entity.transactions.Procedure;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,6 +31,9 @@ import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.records.RecordBehavior;
+import org.uitto.entity.transactions.Procedure;
+import org.uitto.entity.transactions.Transaction;
+import org.uitto.entity.transactions.Transactions;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.laboratory.demo.Browser;
 import org.uitto.metrics.UittoMetrics;
@@ -199,8 +199,9 @@ class SharedLogCommandsTest {
             return true;
         });
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
-        started.push(UittoMetrics.bind(node, registry)::close);
-        waitAtMost(TIMEOUT).until(() -> registry.get("uitto.messages.parked").gauge().value() == 1);
+        started.push(UittoMetrics.bind(node, registry));
+        waitAtMost(TIMEOUT)
+                .until(() -> registry.get("uitto.messages.parked").gauge().value() == 1);
 
         assertRuns("status", 0, "Scheduled calls of shared-main have failed (1 parked)");
         assertRuns(

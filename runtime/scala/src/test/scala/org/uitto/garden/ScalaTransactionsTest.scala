@@ -110,6 +110,14 @@ class ScalaTransactionsTest {
       assertEquals(Some(List(Barn.Note("north", 2))), await(live.pull()))
       await(transactions.call(Barn.TakeStock("3", "north")))
       assertEquals(Some(List.fill(2)(Barn.Note("north", 2))), await(live.pull()))
+
+      transactions.run { tx =>
+        Seq("4", "3").foreach(id => tx.schedule(id, tx.now(), Barn.TakeStock(id, "north")))
+        tx.unschedule("4")
+      }
+      val deadline = 60.seconds.fromNow
+      while (deadline.hasTimeLeft() && transactions.run(_.get(Barn.NoteKey, "3").isEmpty)) {}
+      assertEquals(Seq(true, false), transactions.run(tx => Seq("3", "4").map(tx.get(Barn.NoteKey, _).isDefined)))
     } finally {
       system.terminate()
       await(system.whenTerminated)

@@ -3,15 +3,15 @@ package org.uitto.spring;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Duration;
+import org.apache.pekko.pattern.StatusReply;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.test.annotation.DirtiesContext;
-import org.uitto.entity.transactions.Transactions;
 import org.uitto.entity.transactions.Procedure;
 import org.uitto.entity.transactions.Transaction;
-import org.apache.pekko.pattern.StatusReply;
+import org.uitto.entity.transactions.Transactions;
 import org.uitto.testkit.entity.TestClock;
 
 @Tag("thorough")

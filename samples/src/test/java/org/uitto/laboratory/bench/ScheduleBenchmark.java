@@ -1,6 +1,5 @@
 package org.uitto.laboratory.bench;
 
-import org.uitto.laboratory.internal.Folders;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
@@ -32,6 +31,7 @@ import org.uitto.entity.transactions.Procedure;
 import org.uitto.entity.transactions.Transaction;
 import org.uitto.entity.transactions.Transactions;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.laboratory.internal.Folders;
 import org.uitto.reach.internal.PortAllocator;
 
 /**
@@ -81,13 +81,21 @@ public final class ScheduleBenchmark {
     private final Transactions transactions;
 
     private ScheduleBenchmark(Path folder, String store) {
-        List<Integer> ports = IntStream.range(0, 3).mapToObj(_ -> PortAllocator.next()).toList();
+        List<Integer> ports =
+                IntStream.range(0, 3).mapToObj(_ -> PortAllocator.next()).toList();
         for (int node = 0; node < ports.size(); node++) {
             Config config = ConfigFactory.parseString("""
                 pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %s }
                 uitto { node = n%s, data-directory = %s, entities.store = %s, proxy.give-up-after = 60 s }
                 uitto.members { n0 = "127.0.0.1:%s", n1 = "127.0.0.1:%s", n2 = "127.0.0.1:%s" }
-                """.formatted(ports.get(node), node, ConfigUtil.quoteString(folder.resolve("n" + node).toString()), store, ports.get(0), ports.get(1), ports.get(2)));
+                """.formatted(
+                            ports.get(node),
+                            node,
+                            ConfigUtil.quoteString(folder.resolve("n" + node).toString()),
+                            store,
+                            ports.get(0),
+                            ports.get(1),
+                            ports.get(2)));
             ActorSystem<Void> system = ActorSystem.create(
                     Behaviors.empty(),
                     "schedule",
@@ -126,7 +134,12 @@ public final class ScheduleBenchmark {
         long heapBefore = usedHeapBytes();
         long startNanos = System.nanoTime();
         join(Source.range(1, count / CALLS_PER_TRANSACTION)
-                .mapAsyncUnordered(4, number -> transactions.call(new Plan("later" + number, CALLS_PER_TRANSACTION, Duration.ofDays(1).toMillis())))
+                .mapAsyncUnordered(
+                        4,
+                        number -> transactions.call(new Plan(
+                                "later" + number,
+                                CALLS_PER_TRANSACTION,
+                                Duration.ofDays(1).toMillis())))
                 .run(nodes.getFirst()));
         double seconds = (System.nanoTime() - startNanos) / 1e9;
         System.out.printf(

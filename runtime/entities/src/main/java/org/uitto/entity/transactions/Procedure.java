@@ -18,7 +18,7 @@ import org.uitto.kryo.KryoSerializable;
  * }
  * }</pre>
  *
- * <p>Procedures are neither registered nor stored, so any release may add, change or remove them. If the leader lacks
+ * <p>Procedures are not registered, and are stored only by {@link Writes#schedule}. Otherwise any release may add, change or remove them. If the leader lacks
  * the class, or has other fields in it, the caller's process runs it like {@link Transactions#run}. If only the code
  * differs, the leader's code runs.
  *

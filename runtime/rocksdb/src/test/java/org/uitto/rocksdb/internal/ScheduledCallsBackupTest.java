@@ -9,8 +9,6 @@ import static org.uitto.rocksdb.internal.NotebookCluster.join;
 import static org.uitto.rocksdb.internal.NotebookCluster.key;
 import static org.uitto.rocksdb.internal.NotebookCluster.read;
 
-import org.uitto.Raft;
-import org.uitto.entity.internal.schedule.ScheduleClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,10 +19,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.uitto.Raft;
 import org.uitto.backup.BackupChain;
 import org.uitto.backup.Backups;
 import org.uitto.backup.Restore;
 import org.uitto.entity.EntityErasure;
+import org.uitto.entity.internal.schedule.ScheduleClock;
 import org.uitto.entity.transactions.Procedure;
 import org.uitto.entity.transactions.Transaction;
 import org.uitto.entity.transactions.Transactions;
@@ -54,7 +54,9 @@ class ScheduledCallsBackupTest {
     private static void advance(ActorSystem<?> system, Duration time) {
         ScheduleClock.of(system).advance(time);
         Waiting.waitAtMost(TIMEOUT)
-                .until(() -> join(Raft.get(system).operations().messages().status(NotebookCluster.LOG, TIMEOUT)).inboxCount() == 0);
+                .until(() -> join(Raft.get(system).operations().messages().status(NotebookCluster.LOG, TIMEOUT))
+                                .inboxCount()
+                        == 0);
     }
 
     @ParameterizedTest

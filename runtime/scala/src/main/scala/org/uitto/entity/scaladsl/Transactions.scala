@@ -65,6 +65,12 @@ sealed class Writes private[scaladsl] (writes: javadsl.Writes) {
   def tell[Command](entity: EntityRef[Command], command: Command): Pending[Done] = writes.tell(EntityRefOps[Command](entity).asJava, command)
 
   def create[T](typeKey: EntityTypeKey[RecordCommand[T]], id: String, value: T): Pending[Done] = writes.create(typeKey, id, value)
+
+  def schedule(name: String, time: java.time.Instant, procedure: javadsl.Procedure[_]): Unit = writes.schedule(name, time, procedure)
+
+  def unschedule(name: String): Unit = writes.unschedule(name)
+
+  def now(): java.time.Instant = writes.now()
 }
 
 /** The reads and writes of a procedure, or of one attempt of `Transactions.run`; see [[org.uitto.entity.transactions.Transaction]]. */

@@ -41,6 +41,9 @@ final class ScheduledCalls implements CallScheduler.Log {
     /** The state of the calls of which the scheduler knows in this term; null before it has started. */
     private @Nullable Object reported;
 
+    /** Why the last {@link Discard} was rejected. Its erasure fails with that, or it would add the next one without end. */
+    private @Nullable Rejection failedDiscard;
+
     ScheduledCalls(
             SharedLog log,
             StateMachineContext context,
@@ -90,6 +93,7 @@ final class ScheduledCalls implements CallScheduler.Log {
             }
             case ReplicaNotice.Rejected(LeaderCall call, Rejection reason, boolean isTemporary) ->
                 call.onRejected(reason, isTemporary);
+            case ReplicaNotice.Rejected(Discard _, Rejection reason, boolean _) -> failedDiscard = reason;
             case ReplicaNotice.Rejected _, ReplicaNotice.Proposed _, ReplicaNotice.LineageChanged _ -> {}
         }
     }
@@ -129,6 +133,12 @@ final class ScheduledCalls implements CallScheduler.Log {
     /** Returns the command that must precede the erasure of {@code source}; null if no call is left. The erasure then follows in this step. */
     @Nullable
     Discard prerequisiteOfErasure(SharedState state, String mailbox, long source) {
+        Rejection failure = failedDiscard;
+        failedDiscard = null;
+        if (failure != null) {
+            throw new RejectionException(new Rejection(
+                    failure.code(), "The scheduled calls of the entity cannot be discarded: " + failure.message()));
+        }
         return hasPart(state) && procedures.expandNow(state, scheduler().discardCallsOf(source)) != null
                 ? new Discard(mailbox, source)
                 : null;

@@ -90,12 +90,14 @@ final class ScheduleChecker {
         }
         String id = "r" + sentCount++;
         long delayMillis = random.between(-100, 10_000);
-        var _ = transactions.submit(tx -> {
-            Instant due = tx.now().plusMillis(delayMillis);
-            tx.schedule(id, tx.now(), new Remind(id, true));
-            tx.schedule(id, due, new Remind(id, false));
-            return tx.create(KEY, id, new Reminder(due, 0, ""));
-        }).thenRun(() -> lastCommitted = id);
+        var _ = transactions
+                .submit(tx -> {
+                    Instant due = tx.now().plusMillis(delayMillis);
+                    tx.schedule(id, tx.now(), new Remind(id, true));
+                    tx.schedule(id, due, new Remind(id, false));
+                    return tx.create(KEY, id, new Reminder(due, 0, ""));
+                })
+                .thenRun(() -> lastCommitted = id);
     }
 
     /** Waits for the calls that are left, and checks all. */

@@ -1,5 +1,6 @@
 package org.uitto.entity;
 
+import org.uitto.entity.internal.columns.Column;
 import org.uitto.entity.internal.layout.GroupLayout;
 import org.uitto.entity.internal.layout.Split;
 import org.uitto.entity.internal.live.WatchMessage;
@@ -7,7 +8,6 @@ import org.uitto.entity.internal.rebuild.HistoryPosition;
 import org.uitto.entity.internal.rebuild.RebuildCommand;
 import org.uitto.entity.internal.routing.MoveCommand;
 import org.uitto.entity.internal.routing.SplitCommand;
-import org.uitto.entity.internal.scan.Column;
 import org.uitto.entity.internal.scan.ScanMessage;
 import org.uitto.entity.internal.schedule.ScheduledCall;
 import org.uitto.entity.internal.storage.CheckpointedEntities;

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.uitto.entity.internal.scan.Column;
+import org.uitto.entity.internal.columns.Column;
 import org.uitto.entity.records.RecordLoad;
 import org.uitto.tools.sql.SqlFailure;
 

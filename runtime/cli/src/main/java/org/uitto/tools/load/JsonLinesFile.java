@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
-import org.uitto.entity.internal.scan.Column;
+import org.uitto.entity.internal.columns.Column;
 import org.uitto.tools.sql.RowFile;
 import org.uitto.tools.sql.SqlFailure;
 

@@ -1,6 +1,6 @@
 package org.uitto.tools.load;
 
-import static org.uitto.entity.internal.scan.ScalarReader.quote;
+import static org.uitto.entity.internal.columns.ScalarReader.quote;
 
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -13,8 +13,8 @@ import java.util.SortedMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.ShardingEnvelope;
+import org.uitto.entity.internal.columns.Column;
 import org.uitto.entity.internal.json.JsonWriter;
-import org.uitto.entity.internal.scan.Column;
 import org.uitto.entity.records.RecordLoad;
 import org.uitto.tools.sql.RowFile;
 import org.uitto.tools.terminal.ProgressBar;

@@ -20,7 +20,7 @@ import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.internal.scan.Column;
+import org.uitto.entity.internal.columns.Column;
 import org.uitto.entity.internal.scan.EntityScan;
 import org.uitto.entity.internal.scan.EntityScan.Moment;
 import org.uitto.entity.internal.scan.ScanMessage.Format;

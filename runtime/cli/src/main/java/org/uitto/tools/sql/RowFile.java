@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.uitto.entity.internal.scan.Column;
+import org.uitto.entity.internal.columns.Column;
 import org.uitto.tools.commandline.SettingsRefused;
 
 /** The rows of a file that {@code uitto load} imports. Its methods block, and throw a {@link SqlFailure}. */

@@ -13,7 +13,7 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.uitto.entity.Deletable;
 import org.uitto.entity.EntityContext;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.internal.scan.RowReader;
+import org.uitto.entity.internal.columns.RowReader;
 import org.uitto.entity.records.KeyedUpdate.Commit;
 import org.uitto.entity.records.KeyedUpdate.Committed;
 import org.uitto.entity.records.KeyedUpdate.Lookup;

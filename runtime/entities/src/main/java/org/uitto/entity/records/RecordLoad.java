@@ -5,8 +5,8 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.pattern.StatusReply;
-import org.uitto.entity.internal.scan.Column;
-import org.uitto.entity.internal.scan.RowReader;
+import org.uitto.entity.internal.columns.Column;
+import org.uitto.entity.internal.columns.RowReader;
 import org.uitto.kryo.KryoSerializable;
 
 /**

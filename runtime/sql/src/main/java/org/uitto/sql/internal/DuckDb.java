@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 import org.duckdb.DuckDBConnection;
 import org.duckdb.DuckDBDriver;
 import org.jspecify.annotations.Nullable;
-import org.uitto.entity.internal.scan.Column;
+import org.uitto.entity.internal.columns.Column;
 import org.uitto.text.internal.Durations;
 import org.uitto.tools.sql.SqlDatabase;
 import org.uitto.tools.sql.SqlDatabase.Field;

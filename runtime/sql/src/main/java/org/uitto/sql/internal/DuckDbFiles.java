@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.uitto.entity.internal.scan.Column;
+import org.uitto.entity.internal.columns.Column;
 import org.uitto.tools.sql.RowFile;
 import org.uitto.tools.sql.SqlDatabase;
 import org.uitto.tools.sql.SqlFailure;

@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.duckdb.DuckDBAppender;
 import org.duckdb.DuckDBConnection;
+import org.uitto.entity.internal.columns.Column;
 import org.uitto.entity.internal.json.JsonWriter;
-import org.uitto.entity.internal.scan.Column;
 import org.uitto.tools.sql.SqlDatabase;
 
 /**

@@ -34,6 +34,10 @@ import org.uitto.kryo.internal.ScalaClasses;
 
 /** Writes any state or event as one line of JSON, from its fields. It needs no annotations and no JSON library. {@link JsonReader} needs the value to read it back. An object has an {@code @class} where its declaration does not show that. */
 public final class JsonWriter {
+    /** Protects the node's heap, because JSON can be far larger than the serialized value. */
+    public static final int MAX_LINE_CHARS =
+            (int) Math.min(1 << 28, Runtime.getRuntime().maxMemory() / 16);
+
     private static final int MAX_DEPTH = 200;
 
     private record Part(@Nullable Object value, DeclaredType declared) {}

@@ -32,15 +32,11 @@ import org.uitto.replicated.internal.machine.EntityAddressing;
 
 /** Writes the JSON lines of one page of an export. What cannot be exported gets a line with an {@code error}. Used by one thread at a time. */
 public final class ExportWriter {
-    /** Protects the node's heap, because JSON can be far larger than the serialized value. */
-    public static final int MAX_LINE_CHARS =
-            (int) Math.min(1 << 28, Runtime.getRuntime().maxMemory() / 16);
-
     private final ActorSystem<?> system;
     private final KryoCodec codec;
     private final long pageId;
     private final StringBuilder text = new StringBuilder();
-    private final JsonWriter json = new JsonWriter(MAX_LINE_CHARS);
+    private final JsonWriter json = new JsonWriter(JsonWriter.MAX_LINE_CHARS);
     private int omissionCount;
 
     /** The entity type that each line names; empty for none. */

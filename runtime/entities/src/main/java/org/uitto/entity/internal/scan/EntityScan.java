@@ -20,6 +20,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.columns.Column;
+import org.uitto.entity.internal.columns.RowWriter;
 import org.uitto.entity.internal.layout.SliceRange;
 import org.uitto.entity.internal.rebuild.RebuildClient;
 import org.uitto.entity.internal.routing.EntityNode;

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
+import org.uitto.entity.internal.columns.RowWriter;
 import org.uitto.entity.internal.rebuild.ExportWriter;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Status;
 import org.uitto.entity.internal.scan.ScanMessage.Chunk;

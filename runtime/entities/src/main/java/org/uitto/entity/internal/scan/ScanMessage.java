@@ -7,6 +7,8 @@ import java.util.function.BiFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.columns.Column;
+import org.uitto.entity.internal.columns.RowWriter;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Response;
 import org.uitto.entity.internal.rebuild.RebuildCommand.Status;
 import org.uitto.entity.internal.view.ViewRange;

@@ -1,4 +1,4 @@
-package org.uitto.entity.internal.scan;
+package org.uitto.entity.internal.columns;
 
 import java.lang.reflect.Array;
 import java.lang.reflect.Modifier;

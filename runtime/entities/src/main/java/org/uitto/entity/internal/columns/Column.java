@@ -1,4 +1,4 @@
-package org.uitto.entity.internal.scan;
+package org.uitto.entity.internal.columns;
 
 import java.util.LinkedHashMap;
 import java.util.List;

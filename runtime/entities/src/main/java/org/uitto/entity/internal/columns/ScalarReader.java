@@ -1,4 +1,4 @@
-package org.uitto.entity.internal.scan;
+package org.uitto.entity.internal.columns;
 
 import java.io.ByteArrayOutputStream;
 import java.lang.invoke.MethodType;

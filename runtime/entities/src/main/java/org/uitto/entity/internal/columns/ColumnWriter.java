@@ -1,4 +1,4 @@
-package org.uitto.entity.internal.scan;
+package org.uitto.entity.internal.columns;
 
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Array;
@@ -42,7 +42,6 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.internal.json.JsonItems;
 import org.uitto.entity.internal.json.JsonWriter;
-import org.uitto.entity.internal.rebuild.ExportWriter;
 import org.uitto.kryo.internal.ClassModel;
 import org.uitto.kryo.internal.ClassPathIndex;
 import org.uitto.kryo.internal.CollectionContents;
@@ -111,8 +110,8 @@ abstract class ColumnWriter {
             json.append("null");
         } else if (!declared.isInstance(value)) {
             throw undeclared(value);
-        } else if (json.length() > ExportWriter.MAX_LINE_CHARS) {
-            throw new IllegalArgumentException("its row exceeds " + ExportWriter.MAX_LINE_CHARS + " characters");
+        } else if (json.length() > JsonWriter.MAX_LINE_CHARS) {
+            throw new IllegalArgumentException("its row exceeds " + JsonWriter.MAX_LINE_CHARS + " characters");
         } else {
             writePresent(value, json);
         }
@@ -160,7 +159,7 @@ abstract class ColumnWriter {
         return new Text(
                 Object.class,
                 List.of(Column.JSON),
-                value -> JsonWriter.toExactJson(value, declared, ExportWriter.MAX_LINE_CHARS));
+                value -> JsonWriter.toExactJson(value, declared, JsonWriter.MAX_LINE_CHARS));
     }
 
     private static ColumnWriter ofArgument(DeclaredType container, int index, int count, Set<Class<?>> enclosing) {
@@ -295,7 +294,7 @@ abstract class ColumnWriter {
                     List.of(Column.JSON, "BIGINT", "DOUBLE", "BOOLEAN"),
                     value -> value instanceof Double || value instanceof Float
                             ? Double.toString(((Number) value).doubleValue())
-                            : JsonWriter.toExactJson(value, DeclaredType.UNKNOWN, ExportWriter.MAX_LINE_CHARS));
+                            : JsonWriter.toExactJson(value, DeclaredType.UNKNOWN, JsonWriter.MAX_LINE_CHARS));
         }
 
         @Override

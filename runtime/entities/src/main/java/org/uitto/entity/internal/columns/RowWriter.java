@@ -1,4 +1,4 @@
-package org.uitto.entity.internal.scan;
+package org.uitto.entity.internal.columns;
 
 import java.lang.reflect.Modifier;
 import java.util.LinkedHashMap;
@@ -14,14 +14,14 @@ import org.uitto.kryo.internal.ClassModel;
  * Writes the states of one group as the rows of an SQL table. Each class of states has its own columns, its
  * <em>shape</em>. A line is the number of the shape, followed by a JSON object. Not thread-safe.
  */
-final class RowWriter {
+public final class RowWriter {
     private record Shape(int number, ColumnWriter.Struct columns) {}
 
     private final Class<?> declared;
     private final Map<Class<?>, Shape> shapes = new LinkedHashMap<>();
 
     /** The declared class and its subclasses have shapes from the start, so that an empty table has columns. */
-    RowWriter(Class<?> declared) {
+    public RowWriter(Class<?> declared) {
         this.declared = declared;
         shapeOf(Done.class);
         if (declared != Object.class) {
@@ -80,7 +80,7 @@ final class RowWriter {
     }
 
     /** Appends a line. Throws an {@link IllegalArgumentException} after a part of it if SQL cannot hold a value. */
-    void add(String id, Object state, StringBuilder text) {
+    public void add(String id, Object state, StringBuilder text) {
         Shape shape = shapeOf(
                 state instanceof Done
                         ? Done.class
@@ -90,7 +90,7 @@ final class RowWriter {
     }
 
     /** Returns the shapes by their numbers, each as a struct with the name of its class; that of the declared class is empty. */
-    List<Column> shapes() {
+    public List<Column> shapes() {
         return shapes.entrySet().stream()
                 .map(shape -> shape.getValue()
                         .columns()

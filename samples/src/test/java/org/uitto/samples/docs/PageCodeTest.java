@@ -40,6 +40,7 @@ class PageCodeTest {
                     "runtime/cli",
                     "runtime/sql",
                     "runtime/rocksdb",
+                    "runtime/spring-boot",
                     "samples/redis",
                     "samples/etcd",
                     "samples/examples",

@@ -46,7 +46,7 @@ public final class StoredGroups {
             system.log()
                     .warn(
                             "Cannot list the groups in journal {}: {}. New groups start at protocol version 8 unless a"
-                                    + " running group has a higher one; see docs/reference/earlier-versions.md.",
+                                    + " running group has a higher one; see docs/operate/upgrade.md.",
                             plugin,
                             failure.getMessage());
             throw new CompletionException(failure);

@@ -92,6 +92,16 @@ final class TransitionEventHandler implements Consequence.Handler {
 
     @Override
     public void onLeadershipWon(LeadershipWon won) {
+        int oldest = setup.settings().oldestVersion();
+        log.configurationAt(log.last().index() - 1)
+                .filter(before -> before.version() < oldest)
+                .ifPresent(before -> node.logger()
+                        .info(
+                                "Node {} raises group {} from protocol version {} to {}",
+                                setup.self(),
+                                setup.group(),
+                                before.version(),
+                                oldest));
         electionTimeout.onLeaderKnown();
         stateMachine.tell(new LeadershipGained(
                 won.term(), log.read(won.commitIndex() + 1, log.last().index(), Long.MAX_VALUE)));

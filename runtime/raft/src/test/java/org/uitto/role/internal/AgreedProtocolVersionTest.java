@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,7 @@ import org.uitto.log.NodeId;
 import org.uitto.log.Payloads;
 import org.uitto.log.TermAndVote;
 import org.uitto.log.internal.InMemoryLog;
+import org.uitto.log.internal.LogRewriter;
 import org.uitto.log.store.LogNotice.Persisted;
 
 class AgreedProtocolVersionTest {
@@ -55,6 +57,27 @@ class AgreedProtocolVersionTest {
 
         version.onTransition(joining, Transition.to(new RoleState.Follower(term, 1, Optional.empty())), log);
         assertTrue(version.isKnown());
+    }
+
+    /** A kill between the raise and its snapshot leaves such a log. Its removed fields must still be accepted. */
+    @Test
+    void theVersionOfTheDataIsTheOneBeforeTheRaise() {
+        InMemoryLog log = logWithFirstEntry(1, 3);
+        for (int later : List.of(5, 8)) {
+            log.apply(LogRewriter.configurationEntry(
+                    log.last(), 1, log.configurationAt(1).orElseThrow().speaking(later)));
+        }
+        AgreedProtocolVersion version = new AgreedProtocolVersion(() -> {});
+        TermAndVote term = new TermAndVote(1, Optional.empty());
+        RoleState restarted = new RoleState.Follower(term, 0, Optional.empty());
+
+        version.onStarted(restarted, log);
+        version.onTransition(restarted, Transition.to(new RoleState.Follower(term, 2, Optional.empty())), log);
+        assertTrue(version.oldData().awaitsRaise());
+
+        version.onTransition(restarted, Transition.to(new RoleState.Follower(term, 3, Optional.empty())), log);
+        assertEquals(OptionalInt.of(5), version.oldData().dataVersion());
+        assertEquals(3, version.oldData().raisedIndex());
     }
 
     private static InMemoryLog logWithFirstEntry(long term, int version) {

@@ -50,12 +50,12 @@ class UittoSettingsTest {
     @Test
     void acceptsOnlyKnownInitialVersions() throws IOException {
         String path = "uitto.raft.initial-protocol-version";
-        assertEquals(2, UittoSettings.of(config(path + " = 2"), "system").initialVersion());
-        for (String wrong : List.of("0", "10", "0.3", "latest")) {
+        assertEquals(8, UittoSettings.of(config(path + " = 8"), "system").initialVersion());
+        for (String wrong : List.of("0", "7", "10", "0.3", "latest")) {
             assertRefused(
                     path + " = " + wrong,
                     path + " ($FILE: 5): \"" + wrong
-                            + "\" is not a protocol version that this Uitto version supports. Set it to auto, or to a whole number from 1 to 9; see docs/reference/earlier-versions.md.");
+                            + "\" is not a protocol version that this Uitto version supports. Set it to auto, or to a whole number from 8 to 9; see docs/operate/upgrade.md.");
         }
     }
 

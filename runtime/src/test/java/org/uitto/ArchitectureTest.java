@@ -50,7 +50,6 @@ import org.uitto.replicated.internal.behavior.SlicesMovedException;
 import org.uitto.replicated.internal.behavior.StateReplacement;
 import org.uitto.replicated.internal.behavior.StoredFormAdapter;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
-import org.uitto.replicated.internal.codec.OverwriteCheck;
 import org.uitto.replicated.internal.codec.SerializedEvent;
 import org.uitto.replicated.internal.copy.Immutability;
 import org.uitto.replicated.internal.effect.Decider;
@@ -357,7 +356,6 @@ class ArchitectureTest {
                             BehaviorSerializabilityCheck.class,
                             MutableStateCopier.class,
                             EventAndStateRoundTripCheck.class,
-                            OverwriteCheck.class,
                             SerializedEvent.class,
                             Immutability.class,
                             CommandRouter.class,

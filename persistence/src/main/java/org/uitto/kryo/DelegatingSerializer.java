@@ -9,13 +9,13 @@ import java.io.ByteArrayInputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.apache.pekko.serialization.Serializer;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.internal.CanonicalForm;
 import org.uitto.kryo.internal.io.CollectionSizeCodec;
 import org.uitto.kryo.internal.jackson.JacksonMapper;
 import org.uitto.kryo.internal.jackson.JacksonProperties;
+import org.uitto.kryo.internal.release.ReadMode;
 
 /**
  * Embeds a value that another Pekko serializer writes; see {@link SerializerBindings}. Layout: the id of that serializer (varint), the
@@ -65,10 +65,10 @@ final class DelegatingSerializer extends ImmutableSerializer<Object> {
         byte[] bytes = input.readBytes(CollectionSizeCodec.readWithin(input, 1));
         SerializerBindings bindings = KryoCodec.of(kryo).bindings();
         Object value = deserialize(bindings, serializerId, manifest, bytes);
-        Consumer<Omission> omissions = ((UittoKryo) kryo).readContext().omissions();
+        ReadMode mode = ((UittoKryo) kryo).readContext().mode();
         try {
-            if (omissions != null) {
-                bindings.checkRead(value, serializerId, manifest, bytes, omissions);
+            if (mode != null) {
+                bindings.checkRead(value, serializerId, manifest, bytes, mode);
             }
         } catch (UnreadableBytesException e) {
             throw new KryoException(e.getMessage());

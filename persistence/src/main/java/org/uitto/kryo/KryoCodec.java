@@ -9,8 +9,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
@@ -19,10 +17,10 @@ import org.apache.pekko.actor.Extension;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.internal.builtin.LibrarySerializer;
 import org.uitto.kryo.internal.release.ClassVersions;
+import org.uitto.kryo.internal.release.Uses;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.Incompatibility;
 import org.uitto.kryo.internal.schema.RegisteredType;
@@ -38,7 +36,6 @@ import org.uitto.kryo.internal.schema.RegistrationTable;
 public final class KryoCodec implements Extension {
     private static final ExtensionId ID = new ExtensionId();
     private static final int CONTEXTS_PER_CORE = 4;
-    private static final int MAX_LOGGED_OMISSIONS = 1_000;
 
     private final ExtendedActorSystem system;
     private final KryoLimits limits;
@@ -54,7 +51,6 @@ public final class KryoCodec implements Extension {
     private final KryoWriter writer;
     private final SchemaRegistry schemas;
     private final SerializerBindings bindings;
-    private final Set<Omission> loggedOmissions = ConcurrentHashMap.newKeySet();
 
     private KryoCodec(ExtendedActorSystem system) {
         Config config = system.settings().config().getConfig("uitto.kryo");
@@ -71,7 +67,9 @@ public final class KryoCodec implements Extension {
                         && factory.library().form().isHashed());
 
         this.schemaPolicy = new MessageSchemaPolicy(config);
-        this.schemas = new SchemaRegistry(table, type -> hasDefaultSerializer(type, classLoader));
+        ConstantDefaults defaults = new ConstantDefaults(() ->
+                new UittoKryo(new SchemaRegistry(table, _ -> {}, _ -> List.of()), limits, classLoader).ownedBy(this));
+        this.schemas = new SchemaRegistry(table, type -> hasDefaultSerializer(type, classLoader), defaults::markersOf);
         this.bindings = new SerializerBindings(system, table, schemas.versions());
         this.hints = new RegistrationHints(table, names, type -> hasDefaultSerializer(type, classLoader));
         this.failures = new KryoFailures(limits, hints, table);
@@ -210,14 +208,9 @@ public final class KryoCodec implements Extension {
         return table;
     }
 
-    /** Logs skipped data of a command, message or reply, once for each omission. */
-    public void logOmission(Omission omission) {
-        if (loggedOmissions.size() < MAX_LOGGED_OMISSIONS && loggedOmissions.add(omission)) {
-            LoggerFactory.getLogger(KryoCodec.class)
-                    .warn(
-                            "Skipping {}, which a newer version of the application has written and this node's classes cannot represent",
-                            omission.text());
-        }
+    /** Returns the means to find out whether another release can read a value. */
+    public Uses uses() {
+        return new ValueUses(this);
     }
 
     /** Returns the limits of a message. */

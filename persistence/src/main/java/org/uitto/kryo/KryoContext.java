@@ -3,9 +3,9 @@ package org.uitto.kryo;
 import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Output;
 import java.nio.ByteBuffer;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.io.GuardedInput;
+import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.kryo.internal.schema.RegisteredType;
 
 /** The Kryo instance and buffers for one message. Used by one thread at a time, and reused. */
@@ -70,12 +70,10 @@ final class KryoContext {
      * Reads an object from {@code source}.
      *
      * @param writtenAs the writer's schemas; empty if unknown
-     * @param omissions receives the unknown fields that are skipped; null to reject an object with unknown trailing
-     *     components
+     * @param mode see {@link ReadContext#begin}
      */
-    Object read(
-            RegisteredType type, GuardedInput source, ClassShapes writtenAs, @Nullable Consumer<Omission> omissions) {
-        kryo.readContext().begin(writtenAs.isEmpty() ? null : writtenAs, omissions);
+    Object read(RegisteredType type, GuardedInput source, ClassShapes writtenAs, @Nullable ReadMode mode) {
+        kryo.readContext().begin(writtenAs.isEmpty() ? null : writtenAs, mode);
         return kryo.readObject(source, type.type(), serializerOf(type));
     }
 

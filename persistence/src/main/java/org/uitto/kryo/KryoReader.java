@@ -2,9 +2,9 @@ package org.uitto.kryo;
 
 import java.nio.ByteBuffer;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.kryo.internal.schema.RegisteredType;
 
 /** Reads single objects whose class the caller knows, and rejects bytes that are not exactly one such object. Thread-safe. */
@@ -49,11 +49,11 @@ record KryoReader(KryoCodec codec, KryoFailures failures) {
             int offset,
             int length,
             ClassShapes writtenAs,
-            @Nullable Consumer<Omission> omissions)
+            @Nullable ReadMode mode)
             throws KryoSerializationException {
         Objects.checkFromIndexSize(offset, length, array.length);
         failures.requireReadable(type, length);
-        return readUnchecked(context, type, array, offset, length, writtenAs, omissions);
+        return readUnchecked(context, type, array, offset, length, writtenAs, mode);
     }
 
     /** Reads an object that may be followed by its schemas. */
@@ -77,12 +77,12 @@ record KryoReader(KryoCodec codec, KryoFailures failures) {
             int offset,
             int length,
             ClassShapes writtenAs,
-            @Nullable Consumer<Omission> omissions)
+            @Nullable ReadMode mode)
             throws KryoSerializationException {
         context.input.setBuffer(array, offset, length);
         Object object;
         try {
-            object = context.read(type, context.input, writtenAs, omissions);
+            object = context.read(type, context.input, writtenAs, mode);
         } catch (Throwable e) {
             throw failures.unreadable(
                     type, length, context.input.position() - offset, ApplicationExceptionPolicy.contain(e));

@@ -2,13 +2,13 @@ package org.uitto.kryo;
 
 import com.esotericsoftware.kryo.io.Output;
 import java.nio.ByteBuffer;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.ByteBufferSerializer;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
 import org.uitto.kryo.internal.jackson.JacksonVersionCheck;
+import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.kryo.internal.schema.RegisteredType;
 
 /**
@@ -115,7 +115,7 @@ public final class KryoSerializer extends SerializerWithStringManifest implement
      * Like {@link #appendWithManifest}, but also returns the schemas.
      *
      * @return the schemas that a reader with other versions of the classes passes to {@link #fromBinary(byte[], int,
-     *     int, String, ClassShapes, Consumer)}
+     *     int, String, ClassShapes, ReadMode)}
      */
     public ClassShapes append(Object object, Output output) throws KryoSerializationException {
         return append(object, output, codec.sizeLimit());
@@ -161,17 +161,16 @@ public final class KryoSerializer extends SerializerWithStringManifest implement
      * The array is neither copied nor retained.
      *
      * @param writtenAs the writer's schemas; empty if unknown
-     * @param omissions receives each unknown field that is skipped
-     * @throws UnreadableBytesException if the bytes cannot be read; see {@link UnreadableBytesException#unknown()}
+     *  @throws UnreadableBytesException if the bytes cannot be read; see {@link UnreadableBytesException#unknown()}
      */
     public Object fromBinary(
-            byte[] array, int offset, int length, String manifest, ClassShapes writtenAs, Consumer<Omission> omissions)
+            byte[] array, int offset, int length, String manifest, ClassShapes writtenAs, ReadMode mode)
             throws KryoSerializationException {
         RegisteredType type = codec.ofManifest(manifest, writtenAs);
         KryoContext context = batch.acquire();
         try {
             context.limit(Integer.MAX_VALUE); // Clears the limit of the last append.
-            return codec.reader().read(context, type, array, offset, length, writtenAs, omissions);
+            return codec.reader().read(context, type, array, offset, length, writtenAs, mode);
         } finally {
             batch.release(context);
         }

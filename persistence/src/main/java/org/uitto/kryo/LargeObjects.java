@@ -10,6 +10,7 @@ import org.apache.pekko.util.ByteString;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.internal.io.ChunkedInput;
 import org.uitto.kryo.internal.io.ChunkedOutput;
+import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.kryo.internal.schema.RegisteredType;
 
 /** Streams objects of any size in chunks, without holding all their bytes in memory. Thread-safe. */
@@ -61,19 +62,17 @@ public final class LargeObjects {
      * Reads an object from the next {@code lengthBytes} of {@code source}.
      *
      * @param writtenAs the writer's schemas; empty if unknown
-     * @param omissions receives each unknown field that is skipped
-     * @throws UnreadableBytesException if the bytes are not such an object
+     *  @throws UnreadableBytesException if the bytes are not such an object
      * @throws IOException of another class if {@code source} fails
      */
-    public Object read(
-            String manifest, InputStream source, long lengthBytes, ClassShapes writtenAs, Consumer<Omission> omissions)
+    public Object read(String manifest, InputStream source, long lengthBytes, ClassShapes writtenAs, ReadMode mode)
             throws IOException {
         RegisteredType type = codec.ofManifest(manifest, writtenAs);
         ChunkedInput input = new ChunkedInput(source, lengthBytes);
         KryoContext context = codec.borrow();
         Object object;
         try {
-            object = context.read(type, input, writtenAs, omissions);
+            object = context.read(type, input, writtenAs, mode);
         } catch (Throwable e) {
             Optional<IOException> sourceFailure = input.failure();
             throw sourceFailure.isPresent()

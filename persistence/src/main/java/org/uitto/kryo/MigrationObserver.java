@@ -70,7 +70,7 @@ final class MigrationObserver {
      * @param dropped the stored fields that it lacks, and whose values were not the default
      */
     Record construct(Object[] values, ClassSchema written, List<FieldSchema> dropped) {
-        VersionListener<Omission> listener = kryo.readContext().versionListener();
+        VersionListener listener = kryo.readContext().versionListener();
         boolean isCompared =
                 listener != null && listener.comparesValues() && !RecordAnalysis.onlyStoresComponents(type);
         long before = isCompared ? checksumOf(values) : 0;
@@ -176,7 +176,7 @@ final class MigrationObserver {
     }
 
     private void requireInputs(ClassSchema written, List<FieldSchema> dropped) {
-        VersionListener<Omission> listener = kryo.readContext().versionListener();
+        VersionListener listener = kryo.readContext().versionListener();
         for (FieldSchema field : dropped) {
             if (listener != null
                     && listener.mayBeUnconverted()

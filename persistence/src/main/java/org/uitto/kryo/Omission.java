@@ -34,11 +34,6 @@ public record Omission(int classId, String part, String text) {
         return new Omission(id, part, part + " of " + type.getName());
     }
 
-    /** Returns the omission of the components after the first {@code count}. */
-    static Omission ofTrailingComponents(int id, Class<?> type, int count) {
-        return new Omission(id, NUMBERED + (count + 1), "component " + (count + 1) + " of " + type.getName());
-    }
-
     boolean isUnspecified() {
         return classId == UNSPECIFIED;
     }

@@ -1,26 +1,25 @@
 package org.uitto.kryo;
 
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.internal.release.RemovalListener;
+import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.kryo.internal.release.VersionListener;
 
 /**
- * The state of one deserialization: the writer's schemas, and the listener for unknown fields. One per Kryo instance.
+ * The state of one deserialization: the writer's schemas, and the checks to make. One per Kryo instance.
  */
 final class ReadContext {
     private @Nullable ClassShapes schemas;
-    private @Nullable Consumer<Omission> omissions;
+    private @Nullable ReadMode mode;
 
     /**
      * Starts reading another object.
      *
      * @param writtenAs the writer's schemas; null if there are none
-     * @param listener receives the unknown fields that are skipped; null to skip only fields that the schemas describe
+     * @param checks null for a value of this process, or of an ordinary actor
      */
-    void begin(@Nullable ClassShapes writtenAs, @Nullable Consumer<Omission> listener) {
+    void begin(@Nullable ClassShapes writtenAs, @Nullable ReadMode checks) {
         schemas = writtenAs;
-        omissions = listener;
+        mode = checks;
     }
 
     @Nullable
@@ -28,36 +27,24 @@ final class ReadContext {
         return schemas;
     }
 
-    /** Returns whether unknown trailing components are skipped instead of rejecting the object. */
-    boolean isTolerant() {
-        return omissions != null;
+    /** Returns whether the value is checked against what other releases have recorded. */
+    boolean isChecked() {
+        return mode != null;
     }
 
     @Nullable
-    Consumer<Omission> omissions() {
-        return omissions;
+    ReadMode mode() {
+        return mode;
     }
 
-    void reportOmission(Omission omission) {
-        if (omissions != null) {
-            omissions.accept(omission);
-        }
-    }
-
-    void reportRemovedByWriter(Class<?> type, String field) {
-        if (omissions instanceof RemovalListener listener) {
-            listener.onRemovedByWriter(type, field);
-        }
-    }
-
-    /** Returns the listener, if it also wants to know of other versions. */
+    /** Returns the listener for other versions, if there is one. */
     @Nullable
-    VersionListener<Omission> versionListener() {
-        return omissions instanceof VersionListener<Omission> listener ? listener : null;
+    VersionListener versionListener() {
+        return mode instanceof VersionListener listener ? listener : null;
     }
 
     void reportOtherVersion(Class<?> type) {
-        if (omissions instanceof VersionListener<Omission> listener) {
+        if (mode instanceof VersionListener listener) {
             listener.onOtherVersion(type.getName(), false);
         }
     }

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.release.ClassVersions;
 import org.uitto.kryo.internal.release.FieldRemovals;
 import org.uitto.kryo.internal.release.FieldRemovals.Successor;
-import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.FieldSchema;
 import org.uitto.kryo.internal.schema.Incompatibility;
@@ -74,9 +73,6 @@ final class ReadPlanCache {
         }
         if (isOtherVersion) {
             context.reportOtherVersion(type);
-            if (latestSchema != null && latestSchema.version() > own.version() && context.versionListener() != null) {
-                registry.versions().highest().record(own.id(), latestSchema.version());
-            }
         }
         if (latestSchema != own) {
             requireMigration();
@@ -88,19 +84,13 @@ final class ReadPlanCache {
         return latest;
     }
 
-    /** Refuses a logged state without a field that this release may use. A new event, command or reply never had a value in it. */
+    /** Refuses data whose writer has removed a field that this release may use. */
     private void requireAllFields(SchemaFieldMapping plan) {
-        VersionListener<Omission> listener = context.versionListener();
         for (Incompatibility each : plan.incompatibilities()) {
             if (each.kind() == Incompatibility.Kind.DROPPED_FIELD) {
-                if (listener != null
-                        && listener.replacesState()
-                        && !registry.versions()
-                                .removals()
-                                .mayServeDefault(each.classId(), each.part(), visibleVersions())) {
+                if (!registry.versions().removals().mayServeDefault(each.classId(), each.part(), visibleVersions())) {
                     throw new KryoException(each.text());
                 }
-                context.reportRemovedByWriter(type, each.part());
                 registry.warnOfRestoredField(each.part() + " of " + type.getName());
             }
         }
@@ -114,7 +104,7 @@ final class ReadPlanCache {
      */
     void requireNoSkippedMigration(ClassSchema written, List<FieldSchema> dropped, IntPredicate isDefault) {
         ClassShapes schemas = context.schemas();
-        if (own == null || schemas == null || !context.isTolerant()) {
+        if (own == null || schemas == null || !context.isChecked()) {
             return;
         }
         ClassVersions visible = visibleVersions();

@@ -33,7 +33,6 @@ import org.uitto.kryo.internal.schema.RegistrationTable;
  */
 final class RecordSerializer extends ImmutableSerializer<Record> {
     private final Class<?> type;
-    private final int id;
     private final RecordField[] fields;
 
     /** For each field, whether it holds a {@linkplain SerializerBindings payload}: it is an {@code Object} in a record of Uitto. */
@@ -72,7 +71,7 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
         }
         RegistrationTable table = kryo.schemas().table();
         ClassSchema schema = kryo.schemas().local(type, ClassSchema.Form.RECORD, parts(type, table));
-        this.id = kryo.schemas().idOf(type);
+        int id = kryo.schemas().idOf(type);
         this.isPayload = new boolean[fields.length];
         for (int i = 0; i < fields.length; i++) {
             isPayload[i] = id < RegisteredType.FIRST_USER_ID && type.getRecordComponents()[i].getType() == Object.class;
@@ -129,7 +128,7 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
             plans.requireNoSkippedMigration(
                     plan.written(), dropped, i -> Objects.equals(fields[i].absent(), values[i]));
         }
-        return migrations != null && plan != null && context.isTolerant()
+        return migrations != null && plan != null && context.isChecked()
                 ? migrations.construct(values, plan.written(), dropped)
                 : construct(values);
     }
@@ -145,8 +144,7 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
     }
 
     private Object[] readInOrder(Kryo kryo, Input input, int written) {
-        boolean hasExtra = written < 0 || written > fields.length;
-        if (hasExtra && !(context.isTolerant() && kryo.getDepth() == 1 && written > 0)) {
+        if (written < 0 || written > fields.length) {
             throw new KryoException("A " + type.getName() + " of " + Integer.toUnsignedString(written)
                     + " components was written by a newer version: on this node it has " + fields.length + ".");
         }
@@ -158,11 +156,7 @@ final class RecordSerializer extends ImmutableSerializer<Record> {
                 throw traced(e, fields[i].name());
             }
         }
-        if (hasExtra) { // Nothing follows the outermost object, so the remaining bytes are the newer version's trailing
-            // components.
-            input.setPosition(input.limit());
-            context.reportOmission(Omission.ofTrailingComponents(id, type, fields.length));
-        }
+
         return values;
     }
 

@@ -10,7 +10,7 @@ import java.lang.annotation.Target;
  * skipped silently: they are treated neither as renamed nor as data of a newer version of the application. The names
  * must not be reused.
  *
- * <p>A class may also list a field that it still has. It then reads the default value in the durable states and records of a release
+ * <p>A class may also list a field that it still has. It then reads the default value in the data of a release
  * without that field, instead of refusing them.
  */
 @Retention(RetentionPolicy.RUNTIME)

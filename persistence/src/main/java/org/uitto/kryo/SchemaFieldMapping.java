@@ -29,7 +29,7 @@ import org.uitto.kryo.internal.schema.RegistrationTable;
  * SchemaComparison} both use it, so they apply the same rules.
  *
  * <p>Fields are {@linkplain FieldMatching matched by name}, and their values {@linkplain FieldConversion converted}. A field that exists
- * only locally gets its default, and one that exists only in the data is skipped. If there is one of each with the same type, it may have
+ * only locally gets its default, and one that exists only in the data must have its default or be {@link Removed}. If there is one of each with the same type, it may have
  * been renamed, so the data is rejected until {@link Formerly} or {@link Removed} resolves the ambiguity.
  */
 final class SchemaFieldMapping {
@@ -57,6 +57,7 @@ final class SchemaFieldMapping {
     private final List<Incompatibility> incompatibilities = new ArrayList<>();
     private boolean isSame = true;
     private @Nullable String refusal;
+    private boolean isNewer;
 
     private SchemaFieldMapping(Class<?> type, ClassSchema own, ClassSchema written, RegistrationTable table) {
         this.type = type;
@@ -77,6 +78,7 @@ final class SchemaFieldMapping {
         if (written == null || (written.form() != own.form() && !(hasFields(own) && hasFields(written)))) {
             plan.add(Kind.UNREADABLE, "", plan.wrongClassMessage());
         } else if (!own.equals(written)) {
+            plan.isNewer = written.version() > own.version();
             ClassVersions.refusal(type, own, written).ifPresent(text -> plan.add(Kind.UNREADABLE, "", text));
             plan.mapFields();
         }
@@ -103,7 +105,9 @@ final class SchemaFieldMapping {
     /** Throws if the data is incompatible or ambiguous. */
     void requireReadable() {
         if (refusal != null) {
-            throw new KryoException(refusal);
+            throw isNewer
+                    ? new UnknownTypeException(Omission.ofAnything(refusal), refusal)
+                    : new KryoException(refusal);
         }
     }
 
@@ -135,7 +139,7 @@ final class SchemaFieldMapping {
     }
 
     /**
-     * Reads the {@code i}th written field for its {@linkplain #target target}; or skips it, and reports that if it loses a value.
+     * Reads the {@code i}th written field for its {@linkplain #target target}; or skips it, if that loses no value.
      *
      * @return for a skipped field, its schema; or null if it had its default
      */
@@ -143,13 +147,13 @@ final class SchemaFieldMapping {
     Object read(int i, UittoKryo kryo, Input input) {
         FieldSchema stored = written.parts().get(i);
         Step step = steps.get(i);
-        if (step.conversion == null) {
-            if (kryo.skipper().skip(kryo, input, stored)) {
-                return null;
-            } else if (step.omission != null) {
-                kryo.readContext().reportOmission(step.omission);
+        if (step.conversion == null && step.omission == null) {
+            return kryo.skipper().skip(kryo, input, stored) ? null : stored;
+        } else if (step.conversion == null) {
+            if (!kryo.skipper().skipUnused(kryo, input, written, stored)) {
+                throw new UnknownTypeException(step.omission, unknownFieldMessage(stored));
             }
-            return stored;
+            return null;
         }
         Object value = RecordField.read(stored.kind(), kryo, input);
         if (!step.conversion.accepts(value) || (step.checked != null && !step.checked.isInstance(value))) {
@@ -264,6 +268,12 @@ final class SchemaFieldMapping {
                         + similar.map(FieldSchema::name).orElse("the new one")
                         + " with @Formerly(\"" + stored.name() + "\"); if not, annotate " + type.getSimpleName()
                         + " with @Removed(\"" + stored.name() + "\").");
+    }
+
+    private String unknownFieldMessage(FieldSchema stored) {
+        return "The data has a value in the field " + stored.name() + ", which " + type.getName()
+                + " lacks in this process. Deploy a release that has the field. To discard its values, annotate "
+                + type.getSimpleName() + " with @Removed(\"" + stored.name() + "\").";
     }
 
     private boolean mayBeRenamed(FieldSchema stored, FieldSchema local) {

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.ConfigurationException;
 import org.jspecify.annotations.Nullable;
@@ -36,13 +37,18 @@ final class SchemaRegistry implements ClassVersions.LocalClasses {
     private final Set<Integer> described = ConcurrentHashMap.newKeySet();
 
     private final Consumer<Class<?>> describer;
+    private final Function<Class<?>, List<String>> defaults;
     private final Set<String> restoredFields = ConcurrentHashMap.newKeySet();
     private volatile boolean hasRemovedFields;
 
-    /** @param describer creates the serializer of a class, which declares its schema here */
-    SchemaRegistry(RegistrationTable table, Consumer<Class<?>> describer) {
+    /**
+     * @param describer creates the serializer of a class, which declares its schema here
+     * @param defaults returns the {@linkplain ConstantDefaults markers of the constants} of a class with fields
+     */
+    SchemaRegistry(RegistrationTable table, Consumer<Class<?>> describer, Function<Class<?>, List<String>> defaults) {
         this.table = table;
         this.describer = describer;
+        this.defaults = defaults;
     }
 
     RegistrationTable table() {
@@ -164,9 +170,15 @@ final class SchemaRegistry implements ClassVersions.LocalClasses {
             hasRemovedFields = true;
             versions.removals().declare(registered.id(), List.of(removed.value()));
         }
+        // Outside of the map's lock, because it may initialize the application's classes.
+        List<String> constants =
+                parts.isEmpty() || registered.id() < RegisteredType.FIRST_USER_ID || local.containsKey(registered.id())
+                        ? List.of()
+                        : defaults.apply(type);
         return local.computeIfAbsent(registered.id(), id -> {
             List<String> names = new ArrayList<>(removed == null ? List.of() : List.of(removed.value()));
             names.addAll(versionMarkersOf(type));
+            names.addAll(constants);
             if (type.isEnum()
                     && id >= RegisteredType.FIRST_USER_ID
                     && EnumByNameSerializer.namesOf(type)

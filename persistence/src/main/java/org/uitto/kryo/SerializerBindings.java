@@ -12,7 +12,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,7 +35,7 @@ import org.uitto.kryo.internal.jackson.JacksonProperties;
 import org.uitto.kryo.internal.jackson.JacksonVersionCheck;
 import org.uitto.kryo.internal.jackson.WrappedValue;
 import org.uitto.kryo.internal.release.ClassVersions;
-import org.uitto.kryo.internal.release.MessageListener;
+import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
@@ -193,19 +192,18 @@ public final class SerializerBindings {
     /**
      * Checks a result of {@link #fromBinary}, or the content of a wrapper, for data of another release.
      *
-     * @param omissions receives the skipped properties if it is a {@link VersionListener} or a {@link MessageListener}
-     * @throws UnreadableBytesException if the class may have misread the bytes
+     *  @throws UnreadableBytesException if the class may have misread the bytes
      */
-    public void checkRead(Object value, int serializerId, String manifest, byte[] bytes, Consumer<Omission> omissions)
+    public void checkRead(Object value, int serializerId, String manifest, byte[] bytes, ReadMode mode)
             throws UnreadableBytesException {
         Serializer serializer = serialization().serializerByIdentity().apply(serializerId);
         WrappedValue content = WrappedValue.in(value, serializer, bytes);
         if (content != null) {
-            checkRead(content.value(), content.serializerId(), content.manifest(), content.bytes(), omissions);
+            checkRead(content.value(), content.serializerId(), content.manifest(), content.bytes(), mode);
             return;
         }
-        boolean isMessage = omissions instanceof MessageListener;
-        VersionListener<Omission> listener = omissions instanceof VersionListener<Omission> found ? found : null;
+        boolean isMessage = mode.equals(ReadMode.MESSAGE);
+        VersionListener listener = mode instanceof VersionListener found ? found : null;
         // Without a record, the application may have deleted the migration under Uitto 0.5, and its data must still
         // open.
         if (migrations.lacksMigration(
@@ -218,8 +216,7 @@ public final class SerializerBindings {
         }
         compareVersion(value, serializerId, manifest, bytes, listener);
         if (isMessage && JacksonMapper.isUsedBy(serializer) && manifest.equals(manifestOf(serializer, value))) {
-            Optional<String> refusal = messageCheck.check(
-                    value, serializer, bytes, skipped -> omissions.accept(Omission.ofAnything(skipped)));
+            Optional<String> refusal = messageCheck.check(value, serializer, bytes);
             if (refusal.isPresent()) {
                 throw new UnreadableBytesException(refusal.get(), null);
             }
@@ -233,7 +230,7 @@ public final class SerializerBindings {
      * @throws UnreadableBytesException if the class misreads such bytes, or lacks the migration that an earlier release had for them
      */
     public void compareVersion(
-            Object value, int serializerId, String manifest, byte[] bytes, @Nullable VersionListener<Omission> listener)
+            Object value, int serializerId, String manifest, byte[] bytes, @Nullable VersionListener listener)
             throws UnreadableBytesException {
         if (listener == null && !versions.wasMigrated(manifest)) {
             return;
@@ -246,14 +243,7 @@ public final class SerializerBindings {
         Function<Object, byte[]> writer = written -> toBinary(serializer, written);
         Optional<String> refusal = listener == null
                 ? Optional.empty()
-                : versionCheck.check(
-                        value,
-                        bytes,
-                        stored,
-                        serializer,
-                        writer,
-                        listener,
-                        skipped -> listener.accept(omissionOf(skipped)));
+                : versionCheck.check(value, bytes, stored, serializer, writer, listener);
         if (refusal.isPresent()) {
             throw new UnreadableBytesException(refusal.get(), null);
         }
@@ -297,6 +287,39 @@ public final class SerializerBindings {
 
     JacksonVersionCheck versionCheck() {
         return versionCheck;
+    }
+
+    /** Describes, for {@link #obstacleToClass}, how {@code serializer} writes the class of {@code value}. */
+    String describeClass(Serializer serializer, Object value) {
+        return String.join(
+                "\n",
+                String.valueOf(serializer.identifier()),
+                manifestOf(serializer, value),
+                value.getClass().getName(),
+                versionCheck.structureOf(serializer, value));
+    }
+
+    /** Returns why this process may be unable to read values of a class that another has described; empty if it can read all. */
+    Optional<String> obstacleToClass(String description) {
+        String[] lines = description.split("\n", 4);
+        scala.Option<Serializer> found = serialization().serializerByIdentity().get(Integer.parseInt(lines[0]));
+        if (found.isEmpty()) {
+            return Optional.of("No serializer has the id " + lines[0] + ".");
+        }
+        Format format = new Format(found.get(), lines[1]);
+        int own = migrations.versionOf(format.serializer(), lines[2]);
+        if (migrations.isUnsupported(format, lines[2])) {
+            return Optional.of("No JacksonMigration supports \"" + format.manifest() + "\".");
+        }
+        try {
+            Class<?> type =
+                    Class.forName(lines[2], false, system.dynamicAccess().classLoader());
+            return JacksonMapper.of(format.serializer())
+                    .filter(_ -> own == format.version() && !lines[3].isEmpty())
+                    .flatMap(mapper -> JacksonVersionCheck.differenceTo(lines[3], type, mapper));
+        } catch (ClassNotFoundException | LinkageError _) {
+            return Optional.of("The class " + lines[2] + " is missing.");
+        }
     }
 
     /** Describes the migrations between the Jackson properties of a class that may have been skipped. */

@@ -16,6 +16,7 @@ import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.internal.RecordAnalysis;
 import org.uitto.kryo.internal.io.GuardedInput;
 import org.uitto.kryo.internal.jackson.JacksonProperties;
+import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.kryo.internal.schema.ClassSchema;
@@ -66,10 +67,10 @@ public final class StoredValue {
      */
     public static Object readOrRetain(Kryo kryo, Input input) {
         UittoKryo own = (UittoKryo) kryo;
-        ClassShapes writtenAs = own.readContext().isTolerant() && peekClassId(input) == DelegatingSerializer.ID
+        ClassShapes writtenAs = own.readContext().isChecked() && peekClassId(input) == DelegatingSerializer.ID
                 ? ClassShapes.NONE
                 : own.readContext().schemas();
-        if (writtenAs == null || !own.readContext().isTolerant()) {
+        if (writtenAs == null || !own.readContext().isChecked()) {
             return RestingValue.read(kryo, input);
         }
         GuardedInput guarded = (GuardedInput) input;
@@ -95,17 +96,16 @@ public final class StoredValue {
     /**
      * Deserializes the value with the classes of this process, by the rules of {@code docs/reference/class-changes.md}.
      *
-     * @param omissions receives the unknown fields, which are skipped; may be a {@link VersionListener}
-     * @throws KryoSerializationException if other classes are needed. The caller must then keep the value
+     *  @throws KryoSerializationException if other classes are needed. The caller must then keep the value
      */
-    public Object value(KryoCodec codec, Consumer<Omission> omissions) throws KryoSerializationException {
+    public Object value(KryoCodec codec, ReadMode mode) throws KryoSerializationException {
         shapes.requireMigrations(codec.versions());
         KryoContext context = codec.borrow();
         try {
             context.input.setBuffer(
                     bytes.clone()); // Kryo changes a string's last byte while it reads, and other threads share the
             // array.
-            context.kryo.readContext().begin(shapes.isEmpty() ? null : shapes, omissions);
+            context.kryo.readContext().begin(shapes.isEmpty() ? null : shapes, mode);
             return context.kryo.readClassAndObject(context.input);
         } catch (Throwable e) {
             throw new UnreadableBytesException(
@@ -116,14 +116,14 @@ public final class StoredValue {
         }
     }
 
-    /** Deserializes a command or message. Unknown fields are skipped and logged, as when it arrives directly. */
+    /** Deserializes the value with {@link ReadMode#PLAIN}. */
     public Object value(KryoCodec codec) throws KryoSerializationException {
-        return value(codec, codec::logOmission);
+        return value(codec, ReadMode.PLAIN);
     }
 
     /** Returns the classes of which it holds another version, or its own class if it is unreadable. */
     public List<String> otherVersions(KryoCodec codec) {
-        VersionDifferences<Omission> differences = VersionDifferences.comparingValues();
+        VersionDifferences differences = VersionDifferences.comparingValues();
         try {
             value(codec, differences);
             return differences.classNames();
@@ -139,7 +139,7 @@ public final class StoredValue {
      * @param kept receives the classes whose other versions must stay
      */
     public @Nullable RestingValue rewrite(KryoCodec codec, Set<String> rewritten, Set<String> kept) {
-        return rewrite(codec, rewritten, kept, new VersionDifferences<>(), _ -> {});
+        return rewrite(codec, rewritten, kept, new VersionDifferences(), _ -> {});
     }
 
     /**
@@ -152,7 +152,7 @@ public final class StoredValue {
             KryoCodec codec,
             Set<String> rewritten,
             Set<String> kept,
-            VersionDifferences<Omission> differences,
+            VersionDifferences differences,
             Consumer<String> unreadable) {
         RestingValue current;
         try {
@@ -183,7 +183,7 @@ public final class StoredValue {
     /** Reports a value that another serializer now writes with other fields, but with the same manifest. */
     private void reportHiddenChange(StoredValue current, UittoKryo kryo) throws UnreadableBytesException {
         KryoCodec codec = kryo.codec();
-        VersionListener<Omission> listener = kryo.readContext().versionListener();
+        VersionListener listener = kryo.readContext().versionListener();
         if (codec != null
                 && listener != null
                 && !equals(current)
@@ -200,7 +200,7 @@ public final class StoredValue {
     private void requireRepeatable(StoredValue current, KryoCodec codec) throws UnreadableBytesException {
         if (!equals(current)
                 && DelegatingSerializer.propertiesOf(bytes, codec.bindings()).isPresent()) {
-            codec.bindings().requireRepeatable(className(codec), () -> value(codec, _ -> {}));
+            codec.bindings().requireRepeatable(className(codec), () -> value(codec, ReadMode.PLAIN));
         }
     }
 
@@ -216,7 +216,7 @@ public final class StoredValue {
 
     /** Reports a value that the same schemas now write with other bytes. Their order does not count, because that of a hash table may vary. */
     private void reportOtherContent(StoredValue current, UittoKryo kryo) {
-        VersionListener<Omission> listener = kryo.readContext().versionListener();
+        VersionListener listener = kryo.readContext().versionListener();
         if (listener != null && !equals(current) && !Arrays.equals(sortedBytes(), current.sortedBytes())) {
             listener.onOtherVersion(kryo.schemas().nameOf(classId()), false);
         }
@@ -249,7 +249,7 @@ public final class StoredValue {
                 : Change.ADDITION;
     }
 
-    private List<String> namesIn(VersionDifferences<Omission> differences, KryoCodec codec) {
+    private List<String> namesIn(VersionDifferences differences, KryoCodec codec) {
         return differences.classNames().isEmpty() ? List.of(className(codec)) : differences.classNames();
     }
 

@@ -4,8 +4,11 @@ import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.Registration;
 import com.esotericsoftware.kryo.io.Input;
+import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.builtin.LibrarySerializer;
+import org.uitto.kryo.internal.io.GuardedInput;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.FieldSchema;
 import org.uitto.kryo.internal.schema.RecordField;
@@ -13,17 +16,37 @@ import org.uitto.kryo.internal.schema.RecordField;
 /**
  * Skips the values of unknown fields. They are not instantiated, so their classes may be unknown too, provided that
  * their schemas are known.
+ *
+ * @param uses receives each class id with an empty part, and with each constant and each field that does not have its default
  */
-record UnknownValueSkipper(KryoLimits limits, ReadContext context) {
+record UnknownValueSkipper(KryoLimits limits, ReadContext context, BiConsumer<Integer, String> uses) {
 
     private static final int NULL = -1;
     private static final int OPTIONAL = 40;
     private static final int OPTIONAL_DOUBLE = 43;
     private static final int SCALA_OPTION_TAG = 40;
 
+    UnknownValueSkipper(KryoLimits limits, ReadContext context) {
+        this(limits, context, (_, _) -> {});
+    }
+
     /** Skips the value of {@code part}, and returns whether it is the {@linkplain RecordField#absent default}, so that nothing is lost. */
     boolean skip(Kryo kryo, Input input, FieldSchema part) {
         return skip(kryo, input, part, limits.maxDepth());
+    }
+
+    /** Skips the value of a field of {@code schema}, and returns whether its class would read the same value from data without that field. */
+    boolean skipUnused(Kryo kryo, Input input, ClassSchema schema, FieldSchema part) {
+        return skipUnused(kryo, input, schema, part, limits.maxDepth());
+    }
+
+    private boolean skipUnused(Kryo kryo, Input input, ClassSchema schema, FieldSchema part, int depth) {
+        Optional<byte[]> constant = schema.constantOf(part);
+        if (constant.isPresent() && ((GuardedInput) input).isNext(constant.get())) {
+            input.skip(constant.get().length);
+            return true;
+        }
+        return skip(kryo, input, part, depth) && constant.isEmpty();
     }
 
     /** Skips a value that starts with its class id. */
@@ -90,6 +113,7 @@ record UnknownValueSkipper(KryoLimits limits, ReadContext context) {
     }
 
     private void skipContents(Kryo kryo, Input input, int id, int depth) {
+        uses.accept(id, "");
         ClassShapes schemas = context.schemas();
         @Nullable ClassSchema schema = schemas == null ? null : schemas.find(id);
         if (schema != null) {
@@ -150,7 +174,7 @@ record UnknownValueSkipper(KryoLimits limits, ReadContext context) {
                 skipFields(kryo, input, schema, depth);
             }
             case FIELDS -> skipFields(kryo, input, schema, depth);
-            case CONSTANT -> input.readString();
+            case CONSTANT -> uses.accept(schema.id(), String.valueOf(input.readString()));
             case ROW -> skipElements(kryo, input, depth);
             case PAIRS -> skipEntries(kryo, input, depth);
         }
@@ -158,7 +182,9 @@ record UnknownValueSkipper(KryoLimits limits, ReadContext context) {
 
     private void skipFields(Kryo kryo, Input input, ClassSchema schema, int depth) {
         for (FieldSchema part : schema.parts()) {
-            skip(kryo, input, part, depth);
+            if (!skipUnused(kryo, input, schema, part, depth)) {
+                uses.accept(schema.id(), part.name());
+            }
         }
     }
 

@@ -84,6 +84,7 @@ final class ChangedClassTest {
 
     record Parcel(String id, Object inside, Paid paid) implements KryoSerializable {}
 
+    @Removed("inside")
     record ParcelEmpty(String id, Paid paid) implements KryoSerializable {}
 
     record Unheard(int number, Level level, List<Object> more) {}
@@ -246,9 +247,10 @@ final class ChangedClassTest {
     }
 
     @Test
-    void skipsRemovedComponents() {
-        assertEquals(new PaidNet(10_000), read(new Paid(10_000, 250), PaidNet.class));
-        assertEquals(new Paid(1, 4), read(new PaidWithDiscount(1, Optional.of("summer"), 3, 4, "note"), Paid.class));
+    void skipsAnUnknownComponentOnlyWithoutAValue() {
+        assertEquals(new PaidNet(10_000), read(new Paid(10_000, 0), PaidNet.class));
+        assertRefused(new Paid(10_000, 250), PaidNet.class, "field fee", "@Removed(\"fee\")");
+        assertRefused(new PaidWithDiscount(1, Optional.of("summer"), 0, 4, null), Paid.class, "field code");
     }
 
     @Test
@@ -266,7 +268,7 @@ final class ChangedClassTest {
     @Test
     void oldClassReadsARenamedComponent() {
         assertEquals(new Paid(10_000, 250), read(new PaidFormerlyFee(10_000, 250), Paid.class));
-        assertEquals(new Paid(10_000, 0), read(new PaidWithoutFee(10_000, 250), Paid.class));
+        assertRefused(new PaidWithoutFee(10_000, 0), Paid.class, "A release has removed fee");
     }
 
     @Test
@@ -359,6 +361,8 @@ final class ChangedClassTest {
         assertEquals(OptionalInt.empty(), read.limit);
     }
 
+    @Removed("branch")
+    @NotMigrated("branch")
     static class PlainAccount implements KryoSerializable {
         Optional<String> agent = Optional.empty();
         long balance;

@@ -13,10 +13,13 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -25,7 +28,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.uitto.kryo.internal.release.ClassVersions;
+import org.uitto.kryo.internal.release.Uses;
 import org.uitto.kryo.internal.schema.ClassSchema;
+import org.uitto.kryo.internal.schema.RecordField;
 
 /**
  * Each edit of a class is read exactly or refused, in both directions, and the comparison of the schemas predicts which. Another class
@@ -35,8 +40,6 @@ import org.uitto.kryo.internal.schema.ClassSchema;
 final class ClassEditsTest {
     private static final int ID = 2000;
     private static final Map<List<Class<?>>, ActorSystem<?>> SYSTEMS = new HashMap<>();
-
-    private final List<String> skipped = new ArrayList<>();
 
     @AfterAll
     static void stop() {
@@ -53,14 +56,14 @@ final class ClassEditsTest {
     }
 
     private Object read(Object value, Class<?> reader) throws KryoSerializationException {
-        skipped.clear();
+
         byte[] bytes = StoredValue.of(codec(value.getClass()).rest(value)).toBytes();
-        return StoredValue.ofBytes(bytes, codec(reader)).value(codec(reader), omission -> skipped.add(omission.part()));
+        return StoredValue.ofBytes(bytes, codec(reader)).value(codec(reader));
     }
 
-    private void assertReads(Object stored, Object expected, String... omissions) throws KryoSerializationException {
+    private void assertReads(Object stored, Object expected) throws KryoSerializationException {
         assertEquals(expected, read(stored, expected.getClass()));
-        assertEquals(List.of(omissions), skipped);
+        assertEquals(Optional.empty(), obstacleTo(stored, expected.getClass()));
         assertFalse(compare(expected.getClass(), stored.getClass()).contains("UNREADABLE"));
     }
 
@@ -69,10 +72,27 @@ final class ClassEditsTest {
         assertReads(other, one);
     }
 
+    /** Returns what a voter with the class {@code reader} replies to a leader that wants to log {@code stored}. */
+    private static Optional<String> obstacleTo(Object stored, Class<?> reader) {
+        Uses writer = codec(stored.getClass()).uses();
+        Set<Uses.Use> found = new HashSet<>();
+        writer.collect(stored, found);
+        return found.stream()
+                .flatMap(use -> codec(reader).uses().obstacleTo(writer.describe(use)).stream())
+                .findFirst();
+    }
+
+    /** Also asserts that a voter objects before the value is stored. */
+    private void assertRefusedInAdvance(Object stored, Class<?> reader, String words) {
+        assertRefused(stored, reader, words);
+        assertTrue(obstacleTo(stored, reader).isPresent());
+    }
+
     private void assertRefused(Object stored, Class<?> reader, String words) {
         String refusal = "" + assertThrows(UnreadableBytesException.class, () -> read(stored, reader));
         assertTrue(refusal.contains(words), refusal);
-        assertTrue(compare(reader, stored.getClass()).matches(".*(UNREADABLE|SOME_VALUES).*"));
+        assertTrue(
+                compare(reader, stored.getClass()).matches(".*(UNREADABLE|SOME_VALUES|UNKNOWN_FIELD|DROPPED_FIELD).*"));
     }
 
     private static String compare(Class<?> reader, Class<?>... writers) {
@@ -103,7 +123,7 @@ final class ClassEditsTest {
             long price) {}
 
     @Test
-    void onlyASkippedValueOtherThanTheDefaultIsAnOmission() throws Exception {
+    void anUnknownFieldIsSkippedOnlyWithItsDefault() throws Exception {
         assertBothWays(
                 new Price(5),
                 new Extended(
@@ -118,25 +138,100 @@ final class ClassEditsTest {
                         OptionalInt.empty(),
                         scala.Option.empty(),
                         5));
-        assertReads(
-                new Extended(
-                        true, 'b', 1, -0f, -0d, "", 0L, Optional.of(""), OptionalInt.of(0), scala.Option.apply(""), 5),
-                new Price(5),
-                "a",
-                "b",
-                "c",
-                "d",
-                "e",
-                "f",
-                "g",
-                "h",
-                "i",
-                "j");
-        assertReads(
-                new Extended(false, '\0', 0, 0, 0, null, null, null, null, scala.Option.empty(), 5),
-                new Price(5),
-                "h",
-                "i");
+        Object[] values = {true, 'b', 1, -0f, -0d, "", 0L, Optional.of(""), OptionalInt.of(0), scala.Option.apply("")};
+        var components = Extended.class.getRecordComponents();
+        for (int i = 0; i < values.length; i++) {
+            Object[] arguments = Stream.of(components)
+                    .map(component -> RecordField.absent(component.getType()))
+                    .toArray();
+            arguments[i] = values[i];
+            assertRefusedInAdvance(
+                    Extended.class.getDeclaredConstructors()[0].newInstance(arguments),
+                    Price.class,
+                    "a value in the field " + components[i].getName() + ",");
+        }
+        assertRefusedInAdvance(
+                new Extended(false, '\0', 0, 0, 0, null, null, null, OptionalInt.empty(), scala.Option.empty(), 5),
+                Price.class,
+                "a value in the field h,");
+    }
+
+    /** Has the usual ways to write a default, beside a check that would reject a made-up price. */
+    record Defaulted(
+            long price,
+            List<String> tags,
+            String unit,
+            int limit,
+            long fee,
+            boolean isNew,
+            Duration grace,
+            Set<String> roles) {
+        static final Duration GRACE = Duration.ofDays(3);
+
+        Defaulted {
+            if (price != 5) {
+                throw new IllegalArgumentException();
+            }
+            tags = tags == null ? List.of() : List.copyOf(tags);
+            unit = unit != null && !unit.isBlank() ? unit : "EUR";
+            if (limit <= 0) {
+                limit = 100;
+            }
+            fee = fee == 0 ? 250 : fee;
+            grace = Objects.requireNonNullElse(grace, GRACE);
+            if (roles == null) {
+                roles = new HashSet<>();
+            }
+            roles = Set.copyOf(roles);
+        }
+    }
+
+    record Computed(long price, long cents) {
+        Computed {
+            cents = cents == 0 ? 100 * price : cents;
+        }
+    }
+
+    record Conditional(long price, long cents) {
+        Conditional {
+            if (price > 0 && cents == 0) {
+                cents = 100;
+            }
+        }
+    }
+
+    record Timed(long price, Instant at) {
+        static final Instant STARTED = Instant.now();
+
+        Timed {
+            at = at == null ? STARTED : at;
+        }
+    }
+
+    static final class Capped {
+        long price = 5;
+        int limit = 100;
+    }
+
+    @Test
+    void aConstantThatTheClassGivesToOldDataCountsAsTheDefault() throws Exception {
+        assertBothWays(new Price(5), new Defaulted(5, null, null, 0, 0, false, null, null));
+        assertRefusedInAdvance(
+                new Defaulted(5, List.of("a"), null, 0, 0, false, null, null), Price.class, "field tags");
+        assertRefusedInAdvance(new Defaulted(5, null, "EURO", 0, 0, false, null, null), Price.class, "field unit");
+        assertRefusedInAdvance(new Defaulted(5, null, null, 101, 0, false, null, null), Price.class, "field limit");
+
+        Capped capped = new Capped();
+        assertReads(capped, new Price(5));
+        capped.limit = 0;
+        assertRefusedInAdvance(capped, Price.class, "field limit");
+    }
+
+    @Test
+    void aComputedValueIsNoDefault() {
+        assertRefusedInAdvance(new Computed(5, 0), Price.class, "field cents");
+        assertRefusedInAdvance(new Conditional(5, 0), Price.class, "field cents");
+        assertRefusedInAdvance(new Timed(5, null), Price.class, "field at");
     }
 
     record Narrow(int a, long b, float c, Integer d, String e, short f) {}
@@ -219,7 +314,7 @@ final class ClassEditsTest {
     @Test
     void aRenamedFieldKeepsItsValuesIfItsNameIsReused() throws Exception {
         assertBothWays(new Price(5), new Reused(0, 5));
-        assertReads(new Reused(7, 5), new Price(5), "net");
+        assertRefusedInAdvance(new Reused(7, 5), Price.class, "a value in the field price");
         assertBothWays(new Reused(7, 5), new Unannotated(5, 7));
         assertBothWays(new Reused(7, 5), new RenamedAgain(5, 7));
         assertBothWays(new Price(5), new RenamedAgain(5, 0));
@@ -283,7 +378,7 @@ final class ClassEditsTest {
         assertReads(PhaseExchanged.DONE, PhaseExchanged.DONE);
         assertRefused(PhaseReused.OPEN, Phase.class, "a new one that reuses");
         assertRefused(PhaseReused.OPEN, PhaseUnannotated.class, "Keep @Formerly(\"OPEN\") on ACTIVE");
-        assertRefused(PhaseReplaced.ANY, Phase.class, "has no constant ANY");
+        assertRefusedInAdvance(PhaseReplaced.ANY, Phase.class, "has no constant ANY");
         assertRefused(PhaseExchanged.DONE, Phase.class, "two constants");
     }
 
@@ -293,6 +388,15 @@ final class ClassEditsTest {
     @Test
     void refusesAVersionThatTheClassNoLongerReads() {
         assertRefused(new Price(5), Migrated.class, "oldestReadable = 2");
+    }
+
+    @Removed("cents")
+    record Dropped(long price) {}
+
+    @Test
+    void refusesAHigherVersionAndDataWithoutAFieldThatItsWriterHasRemoved() {
+        assertRefusedInAdvance(new Migrated(5), Price.class, "keep its @SchemaVersion(2)");
+        assertRefusedInAdvance(new Dropped(5), Computed.class, "A release has removed cents");
     }
 
     record Faulty(String a, int b, double renamed, List<String> d) {}

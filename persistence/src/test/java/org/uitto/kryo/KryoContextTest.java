@@ -18,7 +18,7 @@ final class KryoContextTest {
     private static UittoKryo kryo() {
         RegistrationTable nothing = new RegistrationTable(Map.of(), null);
         return new UittoKryo(
-                new SchemaRegistry(nothing, _ -> {}),
+                new SchemaRegistry(nothing, _ -> {}, _ -> List.of()),
                 new KryoLimits(MAX_MESSAGE_BYTES, 100, 10),
                 KryoContextTest.class.getClassLoader());
     }

@@ -111,7 +111,7 @@ final class MigrationObserverTest {
 
         assertEquals(List.of(Declared.class.getName()), old.otherVersions(second));
         assertEquals(List.of(), rewritten.otherVersions(second));
-        assertEquals(new Added(0, 7), read(rewritten, release(Added.class)));
+        assertRefused(rewritten, release(Added.class), "@SchemaVersion");
         assertEquals(new DeclaredCents(7), read(rewritten, third));
         assertRefused(old, third, "oldestReadable = 2");
     }
@@ -249,9 +249,7 @@ final class MigrationObserverTest {
         read(old, peer);
         KryoCodec member = release(unmigrated.getClass());
         member.versions().exchange().importFrom(peer.versions().exchange().export(), true);
-        VersionListener<Omission> stream = new VersionListener<>() {
-            @Override
-            public void accept(Omission omission) {}
+        VersionListener stream = new VersionListener() {
 
             @Override
             public void onOtherVersion(String className, boolean isNewer) {}
@@ -270,7 +268,7 @@ final class MigrationObserverTest {
     }
 
     private static Object read(StoredValue value, KryoCodec codec) throws KryoSerializationException {
-        return value.value(codec, new VersionDifferences<>());
+        return value.value(codec, new VersionDifferences());
     }
 
     private static void assertRefused(StoredValue value, KryoCodec codec, String remedy) {
@@ -384,23 +382,22 @@ final class MigrationObserverTest {
         withoutFacts.versions().removals().onOlderGroup();
         withFacts.versions().removals().onOlderGroup();
 
-        VersionListener<Omission> asState = new VersionDifferences<Omission>().forWholeState();
+        VersionListener asState = new VersionDifferences();
         assertEquals(new Added(0, 500), newer.value(withoutFacts, asState));
         assertThrows(KryoSerializationException.class, () -> newer.value(withFacts, asState));
     }
 
     @Test
-    void aLoggedStateGetsTheDefaultOfARemovedFieldOnlyIfItsClassDeclaresThat() throws Exception {
+    void aValueGetsTheDefaultOfARemovedFieldOnlyIfItsClassDeclaresThat() throws Exception {
         StoredValue newer = StoredValue.of(release(Cents.class).rest(new Cents(500)));
         KryoCodec older = release(Added.class);
         KryoCodec announced = release(Announced.class);
 
-        VersionListener<Omission> asState = new VersionDifferences<Omission>().forWholeState();
+        VersionListener asState = new VersionDifferences();
         String error = assertThrows(KryoSerializationException.class, () -> newer.value(older, asState))
                 .getMessage();
         assertTrue(error.contains("accept its default with @Removed(\"euros\")"), error);
-        assertEquals(new Added(0, 500), newer.value(older), "As a command");
-        assertEquals(new Added(0, 500), read(newer, older), "As an event");
+        assertThrows(KryoSerializationException.class, () -> newer.value(older), "As a command");
         assertEquals(new Announced(0, 500), newer.value(announced, asState));
         assertEquals(new Added(5, 1), read(StoredValue.of(announced.rest(new Announced(5, 1))), older));
     }

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.kryo.internal.release.VersionDifferences;
 
 /** Reads stored values with three releases of the same classes. */
@@ -67,12 +67,9 @@ final class StoredValueTest {
     }
 
     @Test
-    void anOlderReleaseSkipsAndReportsANewFieldButDoesNotRewriteTheValue() throws Exception {
+    void anOlderReleaseRefusesANewFieldAndDoesNotRewriteTheValue() throws Exception {
         StoredValue value = stored(SECOND, new Second(5, "five"));
-        List<String> skipped = new ArrayList<>();
-
-        assertEquals(new First(5), value.value(FIRST, omission -> skipped.add(omission.part())));
-        assertEquals(List.of("money"), skipped);
+        assertThrows(UnreadableBytesException.class, () -> value.value(FIRST));
         assertNull(value.rewrite(FIRST, rewritten, kept));
         assertEquals(Set.of(First.class.getName()), kept);
     }
@@ -111,13 +108,13 @@ final class StoredValueTest {
         String message = String.valueOf(assertThrows(KryoSerializationException.class, () -> old.value(THIRD))
                 .getMessage());
         assertTrue(message.contains("had the field money") && message.contains("Restore the field cents"), message);
-        assertThrows(KryoSerializationException.class, () -> readEvent(new VersionDifferences<>()));
-        assertEquals(Third.class, readEvent(_ -> {}).getClass(), "An erasure reads events of any age");
+        assertThrows(KryoSerializationException.class, () -> readEvent(new VersionDifferences()));
+        assertEquals(Third.class, readEvent(ReadMode.PLAIN).getClass(), "An erasure reads events of any age");
         assertNull(old.rewrite(THIRD, rewritten, kept));
         assertEquals(Set.of(Third.class.getName()), kept);
     }
 
-    private static Object readEvent(Consumer<Omission> listener) throws KryoSerializationException {
+    private static Object readEvent(ReadMode listener) throws KryoSerializationException {
         byte[] bytes = FIRST.toBytes(new First(5));
         KryoContext context = THIRD.borrow();
         try {

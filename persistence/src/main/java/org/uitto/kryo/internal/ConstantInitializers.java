@@ -61,6 +61,18 @@ public final class ConstantInitializers {
         return CONSTANT.get(type).contains(field.toString());
     }
 
+    /** Returns true only if a static field has an equal value in each process. */
+    static boolean isConstant(Field constant) {
+        ConstantInitializers analysis = new ConstantInitializers(constant.getDeclaringClass());
+        analysis.varies(constant.getDeclaringClass(), "<clinit>()V", false);
+        return Modifier.isFinal(constant.getModifiers()) && !analysis.isVarying.getOrDefault(constant.toString(), true);
+    }
+
+    /** Returns whether a member is one of a library whose result depends only on its arguments. */
+    static boolean isPure(MemberRefEntry member) {
+        return PURE.matcher(ClassFiles.qualifiedName(member)).matches();
+    }
+
     /** Follows a method, and returns whether anything that it computes may vary. */
     private boolean varies(Class<?> owner, String method, boolean hasVaryingArguments) {
         Code code = new Code(hasVaryingArguments);
@@ -135,8 +147,7 @@ public final class ConstantInitializers {
                 isVarying.merge(field.toString(), statementVaries, Boolean::logicalOr);
                 statementVaries = restVaries;
                 usedFields.clear();
-            } else if (!field.isEnumConstant()
-                    && !PURE.matcher(ClassFiles.qualifiedName(member)).matches()) {
+            } else if (!field.isEnumConstant() && !isPure(member)) {
                 boolean isStatic = opcode == Opcode.GETSTATIC;
                 if (isStatic && initialized.add(field.getDeclaringClass())) {
                     varies(field.getDeclaringClass(), "<clinit>()V", false);
@@ -159,7 +170,7 @@ public final class ConstantInitializers {
         }
 
         private void onCall(MemberRefEntry member) {
-            if (!PURE.matcher(ClassFiles.qualifiedName(member)).matches()) {
+            if (!isPure(member)) {
                 Class<?> type = load(member.owner());
                 String name = member.name().stringValue();
                 boolean varies = ClassPathIndex.isLibraryClass(type)

@@ -119,13 +119,13 @@ class ChangedClassesClusterTest {
     }
 
     @Test
-    void aLeaderThatSkipsAFieldOfTheEventsRefusesToRebuild() {
+    void aLeaderThatLacksAFieldOfTheEventsRefusesToRebuild() {
         start(Second.class);
         pay(new Second(1, 500));
 
         start(First.class);
 
-        assertRefused("Finish the rolling update");
+        assertRefused("a value in the field cents");
         start(Second.class);
         assertEquals(1, rebuild().unchangedCount());
     }

@@ -192,7 +192,7 @@ class EntitySerializationTest {
 
         assertEquals(hex, HexFormat.of().formatHex(page.toBytes()));
         EntityTable copy = MovePage.ofBytes(HexFormat.of().parseHex(hex))
-                .addTo(newGroup(), codec, new VersionDifferences<>(), (table, _) -> table);
+                .addTo(newGroup(), codec, new VersionDifferences(), (table, _) -> table);
         assertEquals(hexOf(entities), hexOf(copy));
     }
 

@@ -36,6 +36,7 @@ import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.LargeObjects;
+import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.internal.codec.ChecksumOutput;
 import org.uitto.replicated.internal.codec.RoundTripCheck;
@@ -137,7 +138,7 @@ class EntitySerializersTest {
                             new ByteArrayInputStream(bytes.toByteArray()),
                             bytes.size(),
                             shapes,
-                            _ -> {}));
+                            ReadMode.PLAIN));
             return host;
         }
 

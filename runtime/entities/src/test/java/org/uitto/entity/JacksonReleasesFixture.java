@@ -24,16 +24,13 @@ import org.junit.jupiter.api.function.ThrowingSupplier;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.StoredValue;
 import org.uitto.kryo.internal.release.VersionDifferences;
-import org.uitto.kryo.internal.release.VersionListener;
 
 /** Compiles releases of the Jackson class {@code Account}, and reads the data of one with the next. */
 abstract class JacksonReleasesFixture {
     private final Map<String, Class<?>> compiled = new HashMap<>();
     final List<org.apache.pekko.actor.ActorSystem> systems = new ArrayList<>();
-    final List<String> skipped = new ArrayList<>();
 
     @TempDir
     Path folder = Path.of("");
@@ -44,16 +41,7 @@ abstract class JacksonReleasesFixture {
     }
 
     String read(StoredValue value, KryoCodec codec) throws KryoSerializationException {
-        return value.value(codec, new VersionListener<Omission>() {
-                    @Override
-                    public void accept(Omission omission) {
-                        skipped.add(omission.text());
-                    }
-
-                    @Override
-                    public void onOtherVersion(String className, boolean isNewer) {}
-                })
-                .toString();
+        return value.value(codec, new VersionDifferences()).toString();
     }
 
     static void assertRefused(StoredValue value, KryoCodec codec, String reason) {

@@ -33,16 +33,13 @@ import org.uitto.LoggedLines;
 import org.uitto.LoopbackCluster;
 import org.uitto.Operations;
 import org.uitto.Raft;
-import org.uitto.backup.Backups;
 import org.uitto.events.EventOffset;
 import org.uitto.events.Events;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.KryoSerializationException;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.StoredValue;
 import org.uitto.kryo.internal.jackson.JacksonVersionCheck;
-import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
@@ -162,19 +159,15 @@ class JacksonReleasesTest extends JacksonReleasesFixture {
     }
 
     @Test
-    void aBackupNamesTheCauseIfAllReplicasSkipAProperty() {
+    void aCanaryWithANewPropertyLeavesItsWritesToTheOlderRelease() {
         startWithCredit();
-        List.of("a", "b", "c").forEach(node -> deploy(node, "record Account() {}"));
-        assertEquals("Account[]", readFromCanary());
-        var request = new Backups.Wanted(
-                List.of(KEY.group()), folder.resolve("backup"), Optional.empty(), Duration.ofSeconds(5));
+        deploy("c", "record Account(long credit, long fee) {}");
+        readFromCanary();
 
-        String error = ""
-                + assertThrows(
-                        CompletionException.class,
-                        operations().backups().make(request).toCompletableFuture()::join);
+        assertEquals("Account[credit=600]", put("{'credit':600,'fee':1}"));
 
-        assertTrue(error.contains("may skip or refuse stored data"), error);
+        List.of("a", "b").forEach(node -> deploy(node, "record Account(long credit, long fee) {}"));
+        assertEquals("Account[credit=600, fee=1]", put("{'credit':600,'fee':1}"));
     }
 
     @Test
@@ -197,12 +190,11 @@ class JacksonReleasesTest extends JacksonReleasesFixture {
                 read(old, release("record Account(@JsonAlias(\"credit\") long balance) {}", writer)));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"", "@JsonIgnoreProperties(\"credit\") @NotMigrated(\"credit\")"})
-    void aCanaryWhoseSnapshotLacksAPropertyCopiesAPeerAfterItsRollback(String annotation) {
+    @Test
+    void aCanaryWhoseSnapshotLacksAPropertyCopiesAPeerAfterItsRollback() {
         storesStates = false;
         startWithCredit();
-        deploy("c", annotation + " record Account(int level) {}");
+        deploy("c", "@JsonIgnoreProperties(\"credit\") @NotMigrated(\"credit\") record Account(int level) {}");
         assertEquals("Account[level=0]", readFromCanary());
         operations()
                 .takeSnapshot(KEY.group(), cluster.contact("c"), TIMEOUT)
@@ -220,7 +212,7 @@ class JacksonReleasesTest extends JacksonReleasesFixture {
     }
 
     @Test
-    void aValueIsSkippedOrRefusedOnlyIfItLosesData() throws Exception {
+    void aValueIsRefusedOnlyIfItLosesData() throws Exception {
         String first = "record Account(Long limit, int fee, Map<String, List<Account>> parts) {}";
         KryoCodec writer = release(first);
         StoredValue plain = store(writer, first, "{'limit':1,'parts':{'a':[{'limit':2}]}}");
@@ -231,9 +223,8 @@ class JacksonReleasesTest extends JacksonReleasesFixture {
 
         read(plain, reader);
         read(withFee, release("@Removed(\"fee\") " + second, writer));
-        assertEquals(List.of(), skipped);
-        read(withFee, reader);
-        assertEquals(List.of("fee of Account"), skipped);
+
+        assertRefused(withFee, reader, "fee no longer exists");
         assertRefused(unlimited, reader, "limit is now long");
     }
 
@@ -371,7 +362,7 @@ class JacksonReleasesTest extends JacksonReleasesFixture {
     }
 
     @Test
-    void aLoggedStateGetsTheDefaultOfARemovedPropertyOnlyIfItsClassDeclaresThat() throws Exception {
+    void aValueGetsTheDefaultOfARemovedPropertyOnlyIfItsClassDeclaresThat() throws Exception {
         KryoCodec first = release(CREDIT);
         StoredValue old = store(first, CREDIT, "{}");
         String removed = "@Removed(\"credit\") record Account() {}";
@@ -379,16 +370,9 @@ class JacksonReleasesTest extends JacksonReleasesFixture {
         StoredValue newer = store(second, removed, "{}");
         KryoCodec older = release(CREDIT, second);
 
-        var asState = new VersionDifferences<Omission>().forWholeState();
-        String error = assertThrows(KryoSerializationException.class, () -> newer.value(older, asState))
-                .toString();
-        assertTrue(error.contains("has written data without it"), error);
-        assertEquals("Account[credit=0]", read(newer, older), "As an event");
-        assertEquals("Account[credit=0]", old.value(older, asState).toString());
-        assertEquals(
-                "Account[credit=0]",
-                newer.value(release("@Removed(\"credit\") " + CREDIT, second), asState)
-                        .toString());
+        assertRefused(newer, older, "has written data without it");
+        assertEquals("Account[credit=0]", read(old, older));
+        assertEquals("Account[credit=0]", read(newer, release("@Removed(\"credit\") " + CREDIT, second)));
     }
 
     @Tag("thorough")
@@ -454,7 +438,6 @@ class JacksonReleasesTest extends JacksonReleasesFixture {
         StoredValue value = store(writer, "record Account" + before, json);
 
         assertEquals("Account[" + expected + "]", read(value, release("record Account" + after, writer)));
-        assertEquals(List.of(), skipped);
     }
 
     private void startWithCredit() {

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -57,7 +56,6 @@ class JacksonSubtypesTest extends JacksonReleasesFixture {
         assertEquals("Account[plan=Trial[credit=500]]", read(trial, reader));
         assertEquals("Account[plan=Paid[balance=500]]", read(paid, release(withAlias, writer)));
         assertEquals("Account[plan=Full[balance=500]]", read(paid, release(withAlias.replace("Paid", "Full"), writer)));
-        assertEquals(List.of(), skipped);
     }
 
     @Test
@@ -239,7 +237,6 @@ class JacksonSubtypesTest extends JacksonReleasesFixture {
         assertRefused(old, release(renamed, writer), "credit no longer exists");
         assertEquals("Account[plan=Paid[cents=500]]", read(old, release(withAlias, writer)));
         assertEquals("Account[plan=Paid[cents=0]]", read(old, release(removed, writer)));
-        assertEquals(List.of(), skipped);
     }
 
     /** Renames a property with the value 500, without and with an alias. Jackson loads a deduced class with the thread's class loader. */
@@ -258,6 +255,5 @@ class JacksonSubtypesTest extends JacksonReleasesFixture {
 
         assertTrue(error.contains(property + " no longer exists"), error);
         assertTrue(value.contains("cents=500"), value);
-        assertEquals(List.of(), skipped);
     }
 }

@@ -118,7 +118,7 @@ class StoredVersionsClusterTest {
     }
 
     @Test
-    void anOlderLeaderHandlesStashedCommandsAndMessagesWithANewField() {
+    void stashedCommandsAndMessagesWithANewFieldWaitForALeaderThatHasIt() {
         start(SecondJob.class);
         stash(new SecondJob("invoice", "Invoice"));
         forward(new SecondJob("letter", "Letter"));
@@ -126,6 +126,9 @@ class StoredVersionsClusterTest {
         start(FirstJob.class);
         open();
 
+        assertEquals("open", printed());
+
+        start(SecondJob.class);
         awaitPrinted("open invoice letter");
     }
 

@@ -1,6 +1,10 @@
 package org.uitto.versions;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
@@ -9,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -18,13 +23,14 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.uitto.LoopbackCluster;
 import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicaStatus;
-import org.uitto.replicated.SnapshotOutcome;
+import org.uitto.replicated.ReplicationException;
 import org.uitto.role.GroupStatus.Role;
 
 /** Tests a rolling update of an application that is in use. */
@@ -131,127 +137,51 @@ class RollingUpdateTest {
     }
 
     @Test
-    void noNodeHaltsAndNoDataIsLost() throws Exception {
+    void aReleaseStoresItsNewFieldsOnlyAfterTheLastOlderVoter() throws Exception {
         startBefore("a");
         startBefore("b");
         startAfter("c");
         awaitLeader("c");
 
-        assertEquals(List.of(lineAfter("tea", "green")), buyAfter("c", "tea", "green"));
-        assertEquals(List.of(new ShopBefore.Line("tea", 1), new ShopBefore.Line("milk", 1)), buyBefore("a", "milk"));
-        for (String node : List.of("a", "b")) {
-            waitAtMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
-                assertEquals(status("c").appliedIndex(), status(node).appliedIndex());
-                assertEquals(Role.FOLLOWER, status(node).group().role());
-            });
-            assertEquals(
-                    SnapshotOutcome.Result.FAILED,
-                    joined(Raft.get(cluster.system(node))
-                                    .operations()
-                                    .takeSnapshot(SHOP, cluster.contact(node), TIMEOUT))
-                            .result(),
-                    "its state lacks the unknown fields");
-        }
-
-        awaitLeader("a"); // A node of the old version leads for a while.
-        assertEquals(3, buyBefore("b", "soap").size());
-        assertEquals(4, buyAfter("c", "salt", "fine").size());
-        cluster.stop("a");
-        startAfter("a");
-        cluster.stop("b");
-        startAfter("b");
-
-        assertEquals(
-                List.of(
-                        lineAfter("tea", "green"),
-                        lineBefore("milk"),
-                        lineBefore("soap"),
-                        lineBefore("salt"),
-                        lineAfter("rice", "brown")),
-                buyAfter("b", "rice", "brown"));
-        awaitAgreement("a", "b", "c");
-    }
-
-    @Tag("thorough")
-    @Test
-    void eventsOfAnUnknownClassAreAppliedAfterTheUpdate() throws Exception {
-        startBefore("a");
-        startBefore("b");
-        startAfter("c");
-        awaitLeader("c");
-        buyAfter("c", "tea", "green");
-        this.<ShopAfter.Command, ShopAfter.Shown>ask(
-                "c", ShopAfter.Command.class, replyTo -> new ShopAfter.Cancel("tea", replyTo));
-
+        assertRefused("a value in the field note", () -> buyAfter("c", "tea", "green"));
+        assertNotEquals(Role.LEADER, status("c").group().role());
         assertEquals(List.of(new ShopBefore.Line("milk", 1)), buyBefore("a", "milk"));
 
-        cluster.stop("b");
-        startAfter("b");
-        cluster.stop("a");
-        startAfter("a");
-        assertEquals(List.of(lineBefore("milk"), lineAfter("rice", "brown")), buyAfter("a", "rice", "brown"));
+        for (String node : List.of("a", "b")) {
+            cluster.stop(node);
+            startAfter(node);
+        }
+        assertEquals(List.of(lineBefore("milk"), lineAfter("rice", "brown")), buyAfter("b", "rice", "brown"));
         awaitAgreement("a", "b", "c");
     }
 
-    @Tag("thorough")
-    @Test
-    void aLeaderThatSkippedEventsServesNoCommands() throws Exception {
-        startBefore("a");
-        startBefore("b");
-        startAfter("c");
-        awaitLeader("c");
-        buyAfter("c", "tea", "green");
-        this.<ShopAfter.Command, ShopAfter.Shown>ask(
-                "c", ShopAfter.Command.class, replyTo -> new ShopAfter.Cancel("tea", replyTo));
-        cluster.stop("c");
-
-        ActorSystem<Void> system = cluster.system("a");
-        CompletionStage<ShopBefore.Shown> answer = AskPattern.ask(
-                Raft.get(system).ref(ShopBefore.Command.class, SHOP),
-                replyTo -> new ShopBefore.Buy("milk", 1, replyTo),
-                TIMEOUT,
-                system.scheduler());
-        waitAtMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
-            ReplicaStatus leader = List.of(status("a"), status("b")).stream()
-                    .filter(status -> status.group().role() == Role.LEADER)
-                    .findFirst()
-                    .orElseThrow(AssertionError::new);
-            assertEquals(
-                    List.of(true),
-                    leader.group().trouble().stream()
-                            .map(trouble -> trouble.contains("will not lead or serve requests"))
-                            .toList());
-        });
-        startAfter("c");
-
-        assertEquals(List.of(new ShopBefore.Line("milk", 1)), joined(answer).lines());
+    private static void assertRefused(String reason, Executable command) {
+        Throwable refusal = assertThrows(ExecutionException.class, command).getCause();
+        assertInstanceOf(ReplicationException.Rejected.class, refusal);
+        assertTrue(refusal.toString().contains(reason), refusal::toString);
     }
 
     @Tag("thorough")
     @Test
-    void installsASnapshotOfANewerVersion() throws Exception {
-        startBefore("a");
-        startAfter("c");
+    void aVoterThatReturnsWithTheOlderReleaseServesNothingUntilItsUpdate() throws Exception {
+        startAfter("a");
         startAfter("b");
-        awaitLeader("c");
-        buyAfter("c", "tea", "green");
+        startAfter("c");
+        buyAfter("a", "milk", "fresh");
         cluster.stop("a");
-        buyAfter("c", "salt", "fine");
-        awaitAgreement("b", "c");
-        for (String node : List.of("b", "c")) {
-            assertEquals(
-                    SnapshotOutcome.Result.TAKEN,
-                    joined(Raft.get(cluster.system(node))
-                                    .operations()
-                                    .takeSnapshot(SHOP, cluster.contact(node), TIMEOUT))
-                            .result());
-        }
+        buyAfter("c", "tea", "green");
+        this.<ShopAfter.Command, ShopAfter.Shown>ask(
+                "c", ShopAfter.Command.class, replyTo -> new ShopAfter.Cancel("tea", replyTo));
 
         startBefore("a");
-        assertEquals(
-                List.of(new ShopBefore.Line("tea", 1), new ShopBefore.Line("salt", 1), new ShopBefore.Line("milk", 1)),
-                buyBefore("a", "milk"));
+        waitAtMost(TIMEOUT).ignoreExceptions().until(() -> status("a").release().skipsData());
+        long term = status("a").group().term();
+        waitAtMost(TIMEOUT).until(() -> {
+            Raft.get(cluster.system("a")).operations().transferLeadership(SHOP, Optional.of(new NodeId("a")), TIMEOUT);
+            return status("a").group().term() > term;
+        });
 
+        assertEquals(List.of(lineAfter("milk", "fresh"), lineAfter("rice", "brown")), buyAfter("b", "rice", "brown"));
         cluster.stop("a");
         startAfter("a");
         awaitAgreement("a", "b", "c");

@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.uitto.kryo.Omission;
 import org.uitto.replicated.internal.codec.StoredValueCodec;
 import org.uitto.testkit.internal.released.ReleasedSchemas;
 import org.uitto.testkit.internal.support.ValueFormatter;
@@ -159,24 +158,17 @@ public final class ReleasedValues {
             return Optional.of(
                     "is no longer a value of this test. Add it to the test again; or remove its line, if no log, snapshot or node holds such a value.");
         }
-        StoredValueCodec.Read read;
+        Object read;
         try {
             read = codec.read(HexFormat.of().parseHex(bytes));
         } catch (IllegalArgumentException e) {
             return Optional.of("can't be read by today's classes: " + e.getMessage());
         }
-        if (!isSame(codec, read.value(), expected)) {
-            return Optional.of("is read by today's classes as " + ValueFormatter.text(read.value()) + ", and not as "
+        if (!isSame(codec, read, expected)) {
+            return Optional.of("is read by today's classes as " + ValueFormatter.text(read) + ", and not as "
                     + ValueFormatter.text(expected) + ", which this test expects.");
         }
-        return read.skipped().stream().findFirst().map(ReleasedValues::unknownPartMessage);
-    }
-
-    private static String unknownPartMessage(Omission omission) {
-        return "has " + omission.text()
-                + ", which today's classes do not have. A node assumes that a newer version has added it, and keeps its log until it knows it. If it was removed permanently, annotate the class with @Removed(\""
-                + omission.part() + "\"); if it was renamed, annotate the new one with @Formerly(\"" + omission.part()
-                + "\").";
+        return Optional.empty();
     }
 
     /**
@@ -184,7 +176,7 @@ public final class ReleasedValues {
      * object.
      */
     private static boolean isSame(StoredValueCodec codec, Object read, Object expected) {
-        Object written = codec.read(codec.write(expected)).value();
+        Object written = codec.read(codec.write(expected));
         return read.equals(written) || Arrays.equals(codec.write(read), codec.write(written));
     }
 

@@ -33,6 +33,7 @@ import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.LargeObjects;
+import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.testkit.Models;
@@ -96,7 +97,7 @@ class EntityFailuresTest {
             Host next = new Host(fault);
             String manifest = Integer.toString(KryoCodec.get(KIT.system()).idOf(state));
             next.state = next.machine.restore(snapshots.read(
-                    manifest, new ByteArrayInputStream(bytes.toByteArray()), bytes.size(), shapes, _ -> {}));
+                    manifest, new ByteArrayInputStream(bytes.toByteArray()), bytes.size(), shapes, ReadMode.PLAIN));
             return next;
         }
 

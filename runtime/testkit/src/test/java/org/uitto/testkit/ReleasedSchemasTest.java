@@ -126,6 +126,26 @@ class ReleasedSchemasTest {
         release(withIds(Replacing.class));
     }
 
+    record Limited(String code, int limit) implements KryoSerializable {
+        Limited {
+            limit = limit == 0 ? 100 : limit;
+        }
+    }
+
+    record Raised(String code, int limit) implements KryoSerializable {
+        Raised {
+            limit = limit == 0 ? 200 : limit;
+        }
+    }
+
+    @Test
+    void aConstantDefaultMustNotChange() throws IOException {
+        release(withIds(Coupon.class));
+        release(withIds(Limited.class));
+
+        assertRefused(withIds(Raised.class), "The default of limit", "has changed");
+    }
+
     record Coupon(String code) implements KryoSerializable {}
 
     record Validated(String code, int uses) implements KryoSerializable {

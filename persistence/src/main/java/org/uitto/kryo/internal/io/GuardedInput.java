@@ -63,6 +63,13 @@ public sealed class GuardedInput extends Input permits ChunkedInput {
         return (long) limit - position;
     }
 
+    /** Returns whether the next bytes are {@code expected}, without consuming them. */
+    public final boolean isNext(byte[] expected) {
+        return expected.length <= remaining()
+                && require(expected.length) >= expected.length
+                && Arrays.equals(buffer, position, position + expected.length, expected, 0, expected.length);
+    }
+
     @Override
     protected int require(int required) {
         if (required > limit - position) {

@@ -28,7 +28,7 @@ public final class JacksonDifferences {
         CHANGED,
         /** Refused, because its data would get another meaning. */
         MISREAD,
-        /** A property is skipped without being declared as removed. */
+        /** Refused, because it has a property that the class lacks, and does not declare as removed. */
         UNKNOWN,
         /** A property is skipped as declared. The value is refused if {@link #ADDED} also affects it. */
         REMOVED,

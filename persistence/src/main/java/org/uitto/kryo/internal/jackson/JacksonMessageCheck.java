@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.Serialization$;
 import org.apache.pekko.serialization.Serializer;
@@ -32,22 +31,21 @@ public final class JacksonMessageCheck {
     /**
      * Checks a {@code value} that {@code serializer}, one of Jackson's, has read from {@code bytes} without a migration.
      *
-     * @param skipped receives a description of each unknown property with a value
-     * @return why it is refused: an object in it has an unknown property and lacks a known one, as after a rename
+     * @return why it is refused: it has a value in an unknown property
      */
-    public Optional<String> check(Object value, Serializer serializer, byte[] bytes, Consumer<String> skipped) {
-        for (SkippedProperty property : skippedIn(value, serializer, bytes)) {
-            String text = property.name() + " of " + value.getClass().getName();
-            if (property.missing().isPresent()) {
-                return Optional.of(
-                        "The data has the unknown property " + text + ", and lacks "
-                                + property.missing().get()
-                                + ". If that is a rename, first deploy a release that reads both names with @JsonAlias. List a removed property in @Removed."
+    public Optional<String> check(Object value, Serializer serializer, byte[] bytes) {
+        return skippedIn(value, serializer, bytes).stream()
+                .findFirst()
+                .map(
+                        property -> "The data has the unknown property " + property.name() + " of "
+                                + value.getClass().getName()
+                                + property.missing()
+                                        .map(
+                                                name -> ", and lacks " + name
+                                                        + ". If that is a rename, first deploy a release that reads both names with @JsonAlias")
+                                        .orElse("")
+                                + ". List a removed property in @Removed."
                                 + " If the data is newer, update this node. If the change is already declared, see \"Jackson classes\" in docs/reference/class-changes.md.");
-            }
-            skipped.accept(text);
-        }
-        return Optional.empty();
     }
 
     private List<SkippedProperty> skippedIn(Object value, Serializer serializer, byte[] bytes) {

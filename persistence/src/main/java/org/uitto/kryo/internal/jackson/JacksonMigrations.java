@@ -33,7 +33,11 @@ public final class JacksonMigrations {
     private static final int MAX_NAMES_PER_SAMPLE = 10;
 
     /** The serializer and the manifest of a value. */
-    public record Format(Serializer serializer, String manifest) {}
+    public record Format(Serializer serializer, String manifest) {
+        public int version() {
+            return versionIn(manifest);
+        }
+    }
 
     private final ExtendedActorSystem system;
     private final ClassVersions versions;
@@ -66,7 +70,7 @@ public final class JacksonMigrations {
             Format stored,
             Format own,
             Function<Object, byte[]> writer,
-            @Nullable VersionListener<?> listener) {
+            @Nullable VersionListener listener) {
         String className = value.getClass().getName();
         String manifest = stored.manifest;
         boolean isNewer = !own.manifest.equals(manifest)
@@ -115,7 +119,7 @@ public final class JacksonMigrations {
 
     /** Reports data that an alias or a constructor has changed. If a value is gone, a newer class may have written it. */
     private void reportUndeclaredChange(
-            String className, Format format, byte[] stored, byte[] current, VersionListener<?> listener) {
+            String className, Format format, byte[] stored, byte[] current, VersionListener listener) {
         if (!Arrays.equals(stored, current)) {
             JacksonProperties before =
                     JacksonProperties.of(format.serializer, stored).orElseThrow();
@@ -168,6 +172,14 @@ public final class JacksonMigrations {
                                 && JacksonMapper.isUsedBy(stored.serializer)
                                 && !hasMigration(stored.serializer, JacksonMapper.classNameIn(stored.manifest))
                                 && !hasMigration(stored.serializer, className));
+    }
+
+    /** Returns whether Jackson data has a higher version than the migration of its class reads. */
+    public boolean isUnsupported(Format stored, String className) {
+        return JacksonMapper.of(stored.serializer)
+                .map(mapper -> migrationsIn(mapper.settings(system)).get(className))
+                .map(migration -> stored.version() > declaredBy(migration, "supportedForwardVersion"))
+                .orElseGet(() -> lacksMigration(stored, className));
     }
 
     /** Returns the version that {@code serializer} writes for a class; 1 unless it is Jackson's and has a migration. */

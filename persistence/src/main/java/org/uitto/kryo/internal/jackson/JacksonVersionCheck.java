@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.serialization.Serializer;
@@ -29,6 +28,7 @@ import org.uitto.kryo.internal.release.VersionListener;
 public final class JacksonVersionCheck {
     private static final String SEPARATOR = "\n";
     private static final int MAX_WARNINGS = 100;
+    private static final Set<Kind> REFUSED = Set.of(Kind.CHANGED, Kind.MISREAD, Kind.UNKNOWN);
 
     /** The treatment of a property by the classes of this node. */
     public enum Presence {
@@ -131,7 +131,7 @@ public final class JacksonVersionCheck {
         }
 
         /** Returns why a removal, by this release or by the writer, prevents reading a value. An observed migration has its own check. */
-        Optional<String> refusedRemoval(List<Difference> found, ClassVersions visible, boolean replacesState) {
+        Optional<String> refusedRemoval(List<Difference> found, ClassVersions visible, boolean isOfValue) {
             if (found.isEmpty()) {
                 return Optional.empty();
             }
@@ -141,7 +141,7 @@ public final class JacksonVersionCheck {
                     .toList();
             return Stream.concat(
                             found.stream()
-                                    .filter(each -> replacesState
+                                    .filter(each -> isOfValue
                                             && each.kind() == Kind.MISSING
                                             && isStillRemoved(each.property(), recorded))
                                     .map(each -> FieldRemovals.missingField(type.getName(), each.property())),
@@ -202,6 +202,21 @@ public final class JacksonVersionCheck {
         var _ = classOf(serializer, value);
     }
 
+    /** Returns the structure of the class of {@code value}; empty unless that is known and its serializer is Jackson's. */
+    public String structureOf(Serializer serializer, Object value) {
+        Optional<LocalClass> local = classOf(serializer, value);
+        var _ = facts.all(); // Describes the class.
+        return local.map(found -> found.description).orElse("");
+    }
+
+    /** Describes a difference for which {@code type} may refuse values that were written with {@code structure}. */
+    public static Optional<String> differenceTo(String structure, Class<?> type, JacksonMapper mapper) {
+        return JacksonComparison.of(new JacksonStructure(mapper), structure, type).all.stream()
+                .filter(each -> REFUSED.contains(each.kind()) || each.kind() == Kind.MISSING)
+                .map(Difference::text)
+                .findFirst();
+    }
+
     private Optional<LocalClass> classOf(Serializer serializer, Object value) {
         Optional<LocalClass> known = classes.get(value.getClass());
         return known != null
@@ -226,8 +241,7 @@ public final class JacksonVersionCheck {
             JacksonMigrations.Format stored,
             Serializer own,
             Function<Object, byte[]> writer,
-            VersionListener<?> listener,
-            Consumer<Skipped> skipped) {
+            VersionListener listener) {
         LocalClass local = classOf(own, value).orElse(null);
         if (local == null
                 || !local.manifest.equals(stored.manifest())
@@ -241,7 +255,7 @@ public final class JacksonVersionCheck {
                 .flatMap(each -> each.affecting(tree, () -> local.mapper.readTree(writer.apply(value))).stream())
                 .toList();
         List<String> refused = found.stream()
-                .filter(each -> each.kind() == Kind.CHANGED || each.kind() == Kind.MISREAD)
+                .filter(each -> REFUSED.contains(each.kind()))
                 .map(Difference::text)
                 .distinct()
                 .toList();
@@ -252,14 +266,11 @@ public final class JacksonVersionCheck {
                     + " with a higher currentVersion convert the data. If the data is newer, update this node.");
         }
         Optional<String> removal =
-                local.refusedRemoval(found, versions.exchange().visibleTo(listener), listener.replacesState());
+                local.refusedRemoval(found, versions.exchange().visibleTo(listener), true);
         if (removal.isPresent()) {
             return removal;
         }
-        found.stream()
-                .filter(each -> each.kind() == Kind.UNKNOWN)
-                .map(local::skipped)
-                .forEach(skipped);
+
         return found.stream()
                 .filter(each -> listener.mayBeUnconverted()
                         && each.kind() == Kind.REMOVED

@@ -33,9 +33,7 @@ public final class ClassFacts {
         /** The process that has exported the facts enforces {@link FieldRemovals}. */
         CHECKS_REMOVALS,
         /** A behavior, a field with a view, and the place of the viewed collection. */
-        VIEW,
-        /** The id of a class, and a version of it that a release with a lower one has read. */
-        HIGHER_VERSION
+        VIEW
     }
 
     private static final String PREFIX = "! ";
@@ -101,7 +99,7 @@ public final class ClassFacts {
 
     /** Returns whether a fact must precede the next event. The others stay on their node, so that a canary cannot make its peers refuse their data. */
     public static boolean isLogged(String fact) {
-        return Stream.of(Kind.JACKSON_STRUCTURE, Kind.VIEW, Kind.DECLARED_REMOVAL, Kind.HIGHER_VERSION)
+        return Stream.of(Kind.JACKSON_STRUCTURE, Kind.VIEW, Kind.DECLARED_REMOVAL)
                 .anyMatch(kind -> fact.startsWith(factOf(kind, "")));
     }
 

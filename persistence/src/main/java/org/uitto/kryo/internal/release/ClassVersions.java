@@ -49,7 +49,6 @@ public final class ClassVersions {
     private final FieldRemovals removals;
     private final ClassFacts facts = new ClassFacts();
     private final RepeatedReads repeatedReads = new RepeatedReads();
-    private final HighestVersions highest;
     private final VersionExchange exchange = new VersionExchange(this);
     private final Set<String> observedInputs = ConcurrentHashMap.newKeySet();
     private final Set<Reading> rolledBack = ConcurrentHashMap.newKeySet();
@@ -86,15 +85,10 @@ public final class ClassVersions {
     public ClassVersions(LocalClasses registry) {
         this.registry = registry;
         this.removals = new FieldRemovals(this, registry);
-        this.highest = new HighestVersions(facts, registry);
     }
 
     public RepeatedReads repeatedReads() {
         return repeatedReads;
-    }
-
-    public HighestVersions highest() {
-        return highest;
     }
 
     public FieldRemovals removals() {
@@ -283,6 +277,12 @@ public final class ClassVersions {
 
     /** Returns why {@code type}, whose schema is {@code own}, declares that it cannot read {@code written}; empty if it does not. */
     public static Optional<String> refusal(Class<?> type, ClassSchema own, ClassSchema written) {
+        if (written.version() > own.version()) {
+            return Optional.of("The data has version " + written.version() + " of " + type.getName()
+                    + ", and this process has version " + own.version()
+                    + ". Update it. To roll back, keep its @SchemaVersion("
+                    + written.version() + ") in the older release.");
+        }
         return written.version() >= own.oldestReadable()
                 ? Optional.empty()
                 : Optional.of(

@@ -65,7 +65,7 @@ public final class VersionExchange {
     }
 
     /** Returns the versions that a reader with this listener checks its data against. Nothing must be recorded in the result. */
-    public ClassVersions visibleTo(@Nullable VersionListener<?> listener) {
+    public ClassVersions visibleTo(@Nullable VersionListener listener) {
         ClassVersions all = combined;
         if (all == null || listener == null || !listener.usesImportedVersions()) {
             return versions;

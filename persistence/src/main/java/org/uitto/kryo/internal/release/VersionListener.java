@@ -1,12 +1,7 @@
 package org.uitto.kryo.internal.release;
 
-import java.util.function.Consumer;
-
-/** A listener for omissions that also learns which classes were read from another of their versions.
- *
- * @param <Skipped> describes an unknown part of the data; always {@code Omission}, whose package depends on this one
- */
-public interface VersionListener<Skipped> extends Consumer<Skipped> {
+/** Reads stored data, and learns which classes were read from another of their versions. */
+public interface VersionListener extends ReadMode {
 
     /**
      * Receives a class of the application whose data has other field names, a former enum constant, or another manifest.
@@ -28,36 +23,5 @@ public interface VersionListener<Skipped> extends Consumer<Skipped> {
     /** Returns whether the data is also checked against {@linkplain VersionExchange#visibleTo what other members have recorded}. */
     default boolean usesImportedVersions() {
         return false;
-    }
-
-    /** Returns whether the data replaces a whole state. It is then refused if its writer has removed a field, whose stored value would become the default. */
-    default boolean replacesState() {
-        return false;
-    }
-
-    /** Returns a listener for data that {@linkplain #replacesState replaces a state}, which notifies this one. */
-    default VersionListener<Skipped> forWholeState() {
-        VersionListener<Skipped> target = this;
-        return new VersionListener<>() {
-            @Override
-            public void accept(Skipped omission) {
-                target.accept(omission);
-            }
-
-            @Override
-            public void onOtherVersion(String className, boolean isNewer) {
-                target.onOtherVersion(className, isNewer);
-            }
-
-            @Override
-            public boolean comparesValues() {
-                return target.comparesValues();
-            }
-
-            @Override
-            public boolean replacesState() {
-                return true;
-            }
-        };
     }
 }

@@ -4,7 +4,9 @@ import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The schema of one class, as it was when its objects were written.
@@ -12,13 +14,14 @@ import java.util.List;
  * @param id the id of the class
  * @param parts the fields in the order in which they are written; empty unless the form is {@link Form#RECORD} or
  *     {@link Form#FIELDS}
- * @param removed the names of former fields, see {@link Removed}; the {@link #versionMarkers}; and last the {@link RegisteredType#nameCheck}, if there is one
+ * @param removed the names of former fields, see {@link Removed}; the {@link #versionMarkers} and each {@link #defaultMarker}; and last the {@link RegisteredType#nameCheck}, if there is one
  */
 public record ClassSchema(int id, Form form, List<FieldSchema> parts, List<String> removed) {
     private static final Form[] FORMS = Form.values();
     private static final int HAS_REMOVED = 0x10;
     private static final String VERSION = "version ";
     private static final String OLDEST_READABLE = "oldest ";
+    private static final String DEFAULT = "default ";
 
     /** The encoding of the objects. The order of the constants is part of the format. */
     public enum Form {
@@ -42,6 +45,21 @@ public record ClassSchema(int id, Form form, List<FieldSchema> parts, List<Strin
     /** Encodes declared versions as names that no field can have, which releases before 0.6 therefore ignore. */
     public static List<String> versionMarkers(int version, int oldestReadable) {
         return List.of(VERSION + version, OLDEST_READABLE + oldestReadable);
+    }
+
+    /** Encodes, like a version, the serialized constant that a class gives to a field which the data lacks. */
+    public static String defaultMarker(String field, byte[] constant) {
+        return DEFAULT + field + " " + HexFormat.of().formatHex(constant);
+    }
+
+    /** Returns the constant in the {@link #defaultMarker} of a field, if it has one. */
+    public Optional<byte[]> constantOf(FieldSchema field) {
+        for (String name : removed) {
+            if (name.startsWith(DEFAULT) && name.startsWith(field.name() + " ", DEFAULT.length())) {
+                return Optional.of(HexFormat.of().parseHex(name, name.lastIndexOf(' ') + 1, name.length()));
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the fields that are declared as removed, without the markers that are stored with them. */

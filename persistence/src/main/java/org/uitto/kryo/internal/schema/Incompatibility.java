@@ -16,9 +16,9 @@ public record Incompatibility(Kind kind, int classId, String part, String text) 
         UNKNOWN_CLASS,
         /** Each value is read exactly or refused, such as a {@code long} in a field that is an {@code int} here. */
         SOME_VALUES,
-        /** A field is skipped without being declared as removed. That loses data unless it has its default value. */
+        /** The class lacks a field without declaring it as removed. A value is refused unless that field has its default. */
         UNKNOWN_FIELD,
-        /** The writer had removed a field that the class has here, without declaring it as removed. Replicas refuse such a state in their log. */
+        /** The writer had removed a field that the class has here, without declaring it as removed. Its values are refused. */
         DROPPED_FIELD;
 
         /** Returns whether no value of that version can be read. */

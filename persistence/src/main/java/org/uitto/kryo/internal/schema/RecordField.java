@@ -91,6 +91,14 @@ public record RecordField(
         }
     }
 
+    /** Returns a field that has {@code constant} in every object. A small primitive may be given as an integer. */
+    public static RecordField ofConstant(Class<?> declared, Object constant) {
+        Kind kind = Kind.of(declared);
+        MethodHandle getter = MethodHandles.explicitCastArguments(
+                MethodHandles.constant(Object.class, constant), MethodType.methodType(kind.carrier));
+        return new RecordField("", kind, MethodHandles.dropArguments(getter, 0, Object.class), null);
+    }
+
     private static MethodHandle getterOf(RecordComponent component, MethodHandles.Lookup lookup)
             throws ReflectiveOperationException {
         if (component.isAnnotationPresent(SerializedFromField.class)) {

@@ -56,7 +56,7 @@ record ClusterView(
 
     /** A replica, with the address of its node. */
     record Replica(String contact, ReplicaStatus status) {
-        /** Returns whether its release skips stored values, or is incompatible with them. */
+        /** Returns whether its release cannot read stored values. */
         boolean lacksClasses() {
             return status.release().skipsData()
                     || !status.release().incompatibilities().isEmpty();

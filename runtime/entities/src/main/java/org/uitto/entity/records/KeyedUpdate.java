@@ -6,7 +6,6 @@ import org.uitto.entity.records.RecordCommand.Get;
 import org.uitto.entity.records.RecordCommand.Replace;
 import org.uitto.entity.records.RecordCommand.Reply;
 import org.uitto.replicated.KeyedAttempt;
-import org.uitto.replicated.RequiresAllFields;
 
 /** The messages of an update with an idempotency key, in protocol version 7; see {@code docs/internals/mechanisms/idempotency.md}. */
 final class KeyedUpdate {
@@ -37,11 +36,7 @@ final class KeyedUpdate {
             Optional<Long> digest,
             boolean isPut,
             ActorRef<Reply<T>> replyTo)
-            implements RecordCommand<T>, RequiresAllFields, KeyedAttempt {
-        @Override
-        public boolean mayLackRemovedFields() {
-            return true;
-        }
+            implements RecordCommand<T>, KeyedAttempt {
 
         @Override
         public Object standIn() {

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.kryo.KryoSerializable;
-import org.uitto.replicated.RequiresAllFields;
 
 /**
  * The commands of a {@link RecordBehavior}. {@link Records} sends them; use them directly only with a test kit.
@@ -20,17 +19,7 @@ public sealed interface RecordCommand<T> extends KryoSerializable
                 KeyedUpdate.Commit,
                 RecordLoad {
     /** Stores a value unless the id has one, and replies whether it did. */
-    record Create<T>(T value, ActorRef<Boolean> replyTo) implements RecordCommand<T>, RequiresAllFields {
-        @Override
-        public boolean mayLackRemovedFields() {
-            return true;
-        }
-
-        @Override
-        public boolean overwritesValues() {
-            return false;
-        }
-    }
+    record Create<T>(T value, ActorRef<Boolean> replyTo) implements RecordCommand<T> {}
 
     /** Reads the value. */
     record Get<T>(ActorRef<Current<T>> replyTo) implements RecordCommand<T> {}
@@ -42,14 +31,9 @@ public sealed interface RecordCommand<T> extends KryoSerializable
      * @param received the caller's copy of that version, which must be complete; empty to omit this check
      */
     record Replace<T>(String version, Optional<T> received, T value, ActorRef<Reply<T>> replyTo)
-            implements RecordCommand<T>, RequiresAllFields {
+            implements RecordCommand<T> {
         /** Matches every stored value, for a transaction, which checks its reads itself. */
         public static final String ANY_VERSION = "";
-
-        @Override
-        public boolean mayLackRemovedFields() {
-            return true;
-        }
     }
 
     /** Deletes the value, and replies whether there was one. */

@@ -54,7 +54,7 @@ final class ProcedureCodec {
         synchronized (this) {
             sent = reader.apply(bytes);
         }
-        if (!(sent.value(kryo, _ -> {}) instanceof Procedure<?> procedure)) {
+        if (!(sent.value(kryo) instanceof Procedure<?> procedure)) {
             throw new NotSerializableException("its class is no procedure there");
         } else if (!ownSchemas.contains(sent.shapes())) {
             if (!kryo.rest(procedure).shapes().equals(sent.shapes())) {

@@ -1,14 +1,13 @@
 package org.uitto.entity.transactions;
 
 import java.io.NotSerializableException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.uitto.entity.internal.schedule.CallRunner;
 import org.uitto.entity.internal.schedule.ScheduledCall;
 import org.uitto.kryo.KryoCodec;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.StoredValue;
+import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.replicated.internal.part.ProcedureCall;
 import org.uitto.replicated.internal.part.Transact;
 
@@ -38,12 +37,9 @@ final class ScheduledCallRunner implements CallRunner {
 
     /** Fails rather than lose a field that is not {@code @Removed}. */
     private static Procedure<?> read(StoredValue stored, KryoCodec kryo) throws NotSerializableException {
-        List<Omission> omissions = new ArrayList<>(0);
-        if (!(stored.value(kryo, omissions::add) instanceof Procedure<?> procedure)) {
+
+        if (!(stored.value(kryo, ReadMode.PLAIN) instanceof Procedure<?> procedure)) {
             throw new NotSerializableException("its class is no procedure");
-        } else if (!omissions.isEmpty()) {
-            throw new NotSerializableException(
-                    "it lacks " + omissions.getFirst().text());
         }
         return procedure;
     }

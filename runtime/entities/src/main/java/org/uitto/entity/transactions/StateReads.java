@@ -100,7 +100,7 @@ final class StateReads implements Reads {
         List<RecordCommand.Current<?>> values = new ArrayList<>(ids.size());
         for (int i = 0; i < ids.size(); i++) {
             EntityRecord record = records.get(i);
-            boolean needsBehavior = record instanceof FailedEntityRecord
+            boolean needsBehavior = (record != null && record.orFailed(ids.get(i)) instanceof FailedEntityRecord)
                     || (part.behavior != null && !PlainRecords.isPlain(part.behavior));
             Optional<?> value = needsBehavior
                     ? ((RecordCommand.Current<?>) source.read(getOf(part, ids.get(i)))).value()

@@ -2,10 +2,8 @@ package org.uitto.entity.transactions;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.entity.transactions.TransactionCluster.TIMEOUT;
 import static org.uitto.entity.transactions.TransactionCluster.balanceOf;
-import static org.uitto.entity.transactions.TransactionCluster.failureOf;
 import static org.uitto.entity.transactions.TransactionCluster.joined;
 
 import java.time.ZoneId;
@@ -29,7 +27,6 @@ import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.replicated.RequiresAllFields;
 import org.uitto.replicated.internal.tracing.CommandTracer;
 import org.uitto.replicated.internal.tracing.CommandTracer.CommandLocation;
 import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
@@ -41,8 +38,6 @@ class StepChecksTest {
     private static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Echo");
 
     interface Command {}
-
-    record Strict(int level) implements Command, RequiresAllFields {}
 
     /** Jackson drops the zone of its time. */
     record Timed(ZonedDateTime time, ActorRef<Zoned> replyTo) implements Command {}
@@ -94,11 +89,7 @@ class StepChecksTest {
         for (ActorSystem<Void> system : List.of(cluster.client, node)) {
             Transactions transactions = Transactions.of(system).withTimeout(TIMEOUT);
             var echo = ClusterSharding.get(system).entityRefFor(KEY, "1");
-            Throwable rejection = failureOf(transactions.submit(tx -> {
-                tx.tell(cluster.account("anna"), new Credit(1));
-                return tx.tell(echo, new Strict(1));
-            }));
-            assertTrue(rejection.toString().contains("Let Kryo serialize it"), rejection.toString());
+
             replies.add(joined(transactions.<Zoned>submit(tx -> {
                 tx.tell(cluster.account("anna"), new Credit(10));
                 return tx.write(echo, replyTo -> new Timed(TIME, replyTo));

@@ -43,7 +43,7 @@ public final class DefaultImplementationLoader extends ImplementationLoader {
                 });
         StoredValueCodec codec = new StoredValueCodec(system);
         return (role, value) ->
-                role.equals("command") ? codec.read(codec.write(value)).value() : codec.checkedCopy(role, value);
+                role.equals("command") ? codec.read(codec.write(value)) : codec.checkedCopy(role, value);
     }
 
     /** Delegates to the test kit, which depends on the engine and is therefore loaded by name. */

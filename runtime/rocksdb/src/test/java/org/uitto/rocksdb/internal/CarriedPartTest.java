@@ -1,7 +1,6 @@
 package org.uitto.rocksdb.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.internal.testing.Waiting.waitAtMost;
 import static org.uitto.rocksdb.internal.NotebookCluster.KEPT;
@@ -16,18 +15,15 @@ import static org.uitto.rocksdb.internal.NotebookCluster.read;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.backup.BackupChain;
 import org.uitto.backup.Backups;
@@ -42,10 +38,9 @@ import org.uitto.entity.records.RecordBehavior;
 import org.uitto.entity.records.RecordCommand;
 import org.uitto.entity.records.Records;
 import org.uitto.kryo.KryoSerializable;
-import org.uitto.kryo.Removed;
 import org.uitto.replicated.OldVersions.Place;
 
-/** Tests the snapshots of a shared log with a type that the release cannot read completely, or does not run. */
+/** Tests the snapshots of a shared log with a type that the release cannot read, or does not run. */
 @Tag("thorough")
 class CarriedPartTest {
     /** Snapshots of more than this buffer are read from the disk. */
@@ -57,9 +52,6 @@ class CarriedPartTest {
     record Older(String name) implements KryoSerializable {}
 
     record Newer(String name, long limit) implements KryoSerializable {}
-
-    @Removed("limit")
-    record Dropped(String name) implements KryoSerializable {}
 
     @TempDir
     private Path folder = Path.of("");
@@ -110,41 +102,8 @@ class CarriedPartTest {
         });
     }
 
-    @ParameterizedTest
-    @CsvSource({"heap, false", "heap, true", "disk, true"})
-    void aRollbackBesideABusyTypeKeepsTheValuesOfAField(String store, boolean isInSnapshot) {
-        try (NotebookCluster cluster = cluster(store)) {
-            BlockingRecords<Newer> first = newer(cluster);
-            first.create("anna", new Newer("Anna", 500));
-            first.create("bert", new Newer("Bert", 600));
-            add(cluster.system("a"), PLAIN, "anna", "note");
-            if (isInSnapshot) {
-                cluster.snapshot("a");
-            }
-
-            for (String id : List.of("carl", "dora")) { // The second start reads what the first has carried.
-                BlockingRecords<Older> older = older(cluster);
-                assertEquals(Optional.of(new Older("Anna")), older.get("anna"));
-                older.create(id, new Older(id));
-                awaitSnapshotByNeighbor(cluster);
-                older.delete("bert");
-                awaitSnapshotByNeighbor(cluster);
-            }
-
-            BlockingRecords<Newer> again = newer(cluster);
-            assertEquals(
-                    List.of(
-                            Optional.of(new Newer("Anna", 500)),
-                            Optional.empty(),
-                            Optional.of(new Newer("carl", 0)),
-                            Optional.of(new Newer("dora", 0))),
-                    Stream.of("anna", "bert", "carl", "dora").map(again::get).toList());
-            assertEquals(List.of("note"), read(cluster.system("a"), PLAIN, "anna"));
-        }
-    }
-
     @Test
-    void onlyTheErasuresOfTheTypeThatLacksAFieldWait() {
+    void anEntityThatTheReleaseCannotReadIsErased() {
         try (NotebookCluster cluster = cluster("heap")) {
             newer(cluster).create("anna", new Newer("secret-of-the-card", 500));
             add(cluster.system("a"), PLAIN, "anna", "secret-of-the-notebook");
@@ -160,9 +119,7 @@ class CarriedPartTest {
             assertTrue(join(erasure.awaitCompletion(NotebookCluster.key(PLAIN), "anna", TIMEOUT))
                     .isComplete());
             assertEquals(List.of(), NotebookCluster.filesWith(folder, "secret-of-the-notebook"));
-            assertFalse(join(erasure.status(card, "anna", TIMEOUT)).isComplete());
 
-            deploy(cluster, Dropped.class, context -> new RecordBehavior<Dropped>(context) {});
             assertTrue(join(EntityErasure.of(cluster.system("a")).awaitCompletion(card, "anna", TIMEOUT))
                     .isComplete());
             assertEquals(List.of(), NotebookCluster.filesWith(folder, "secret-of-the-card"));
@@ -170,29 +127,7 @@ class CarriedPartTest {
     }
 
     @Test
-    void aPurgeDoesNotWaitForItsOwnReadsOfACarriedPart() {
-        try (NotebookCluster cluster =
-                new NotebookCluster(folder, LINE + SMALL_LOG + "uitto.entities.store-by-type.Card = disk", "a")) {
-            newer(cluster).create("anna", new Newer("Anna", 500));
-            IntStream.range(0, 10).forEach(i -> add(cluster.system("a"), PLAIN, "e" + i, FILLER));
-            cluster.snapshot("a");
-            older(cluster);
-            EntityErasure erasure = EntityErasure.of(cluster.system("a"));
-
-            join(erasure.erase(NotebookCluster.key(PLAIN), "e0", TIMEOUT));
-
-            List<String> reasons = new ArrayList<>();
-            waitAtMost(TIMEOUT).until(() -> {
-                var status = join(erasure.status(NotebookCluster.key(PLAIN), "e0", TIMEOUT));
-                status.outstanding().forEach(node -> reasons.add(node.reason()));
-                return status.isComplete();
-            });
-            assertFalse(reasons.toString().contains("is reading the files"), reasons::toString);
-        }
-    }
-
-    @Test
-    void aBackupHasTheValuesThatTheReleaseSkips() throws IOException {
+    void aBackupHasTheValuesThatTheReleaseRefuses() throws IOException {
         Path file = folder.resolve("backup.uitto");
         try (NotebookCluster cluster = cluster("heap")) {
             newer(cluster).create("anna", new Newer("Anna", 500));

@@ -30,8 +30,6 @@ import org.uitto.reach.internal.PortAllocator;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.OldVersions;
-import org.uitto.replicated.OldVersions.Place;
-import org.uitto.replicated.OldVersions.Use;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SnapshotOutcome;
@@ -140,24 +138,6 @@ class ChangedStateClassTest {
                             .map(ChangedStateClassTest::join)
                             .toList());
         }
-    }
-
-    @Test
-    void anOlderReleaseSkipsANewFieldAndKeepsIt() throws IOException {
-        start(cents -> new Second(cents, "five"));
-        join(deposit("idle", 5));
-        snapshot();
-
-        start(First::new);
-        assertEquals("5 ct", join(deposit("idle", 0)));
-        waitAtMost(TIMEOUT)
-                .until(() -> status().oldVersions().found().contains(new Use(First.class.getName(), Place.DISK_STORE)));
-        assertEquals(
-                SnapshotOutcome.Result.FAILED,
-                waitAtMost(TIMEOUT).until(this::takeSnapshot, result -> result != SnapshotOutcome.Result.UNDER_WAY));
-
-        start(ChangedStateClassTest::second);
-        assertEquals("five", join(deposit("idle", 0)));
     }
 
     private void snapshot() {

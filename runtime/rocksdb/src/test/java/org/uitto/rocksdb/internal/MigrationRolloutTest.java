@@ -44,7 +44,6 @@ import org.uitto.kryo.SchemaVersion;
 import org.uitto.log.NodeId;
 import org.uitto.reach.internal.PortAllocator;
 import org.uitto.replicated.ReplicationException.Rejected;
-import org.uitto.replicated.RequiresAllFields;
 import org.uitto.replicated.state.CommandHandler;
 import org.uitto.replicated.state.DurableStateBehavior;
 import org.uitto.role.GroupStatus;
@@ -118,8 +117,6 @@ class MigrationRolloutTest {
 
     record Deposit(ActorRef<Long> replyTo) implements Command {}
 
-    record Put(Object account, ActorRef<Long> replyTo) implements Command, RequiresAllFields {}
-
     static final class Durable extends DurableStateBehavior<Command, Object> {
         private final Account opened;
 
@@ -135,11 +132,9 @@ class MigrationRolloutTest {
 
         @Override
         public CommandHandler<Command, Object> commandHandler() {
-            return (state, command) -> command instanceof Put put
-                    ? Effect().persist(put.account()).thenReply(put.replyTo(), after -> ((Account) after).cents())
-                    : Effect()
-                            .persist(((Account) state).deposit())
-                            .thenReply(((Deposit) command).replyTo(), after -> ((Account) after).cents());
+            return (state, command) -> Effect()
+                    .persist(((Account) state).deposit())
+                    .thenReply(((Deposit) command).replyTo(), after -> ((Account) after).cents());
         }
     }
 
@@ -158,54 +153,32 @@ class MigrationRolloutTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"heap, a", "heap, b", "disk, c"})
-    void anOldNodeOverwritesNoRecordOfTheCanary(String kind, String leader) {
+    @CsvSource({"heap, a", "disk, b"})
+    void onlyTheOlderReleaseWritesRecordsUntilItsLastVoterIsUpdated(String kind, String leader) {
         start(kind, "a", "b", "c");
         open("a", "anna");
         deploy("a", TWO);
         elect(RECORDS, leader);
 
-        assertEquals(10_500, deposit("a", "anna"));
-        assertRejected("has version 1 of", () -> deposit("b", "anna"));
-        assertEquals(11_000, deposit("a", "anna"));
-        open("b", "bert");
-        elect(RECORDS, "b");
-        assertRejected("has version 1 of", () -> deposit("b", "anna"));
+        assertRejected("has version 2 of", () -> deposit("a", "anna"));
+        deposit("b", "anna");
 
         deploy("b", TWO);
         deploy("c", TWO);
-        assertEquals(11_500, deposit("c", "anna"));
-        assertEquals(10_500, deposit("c", "bert"));
+        assertEquals(11_000, deposit("c", "anna"));
     }
 
     @Test
-    void anOldNodeOverwritesNoRecordThatTheLeaderHasFilledWhileReading() {
-        start("heap", "a", "b", "c");
-        open("a", "anna");
-        deploy("a", TWO);
-        elect(RECORDS, "b");
-        deposit("c", "anna");
-
-        elect(RECORDS, "a");
-
-        assertRejected("has version 1 of", () -> deposit("b", "anna"));
-        assertEquals(11_000, deposit("a", "anna"));
-    }
-
-    @Test
-    void anOldLeaderHandsOverInsteadOfOverwritingADurableState() {
+    void aCanaryLeavesTheWritesOfADurableStateToTheOlderRelease() {
         start("heap", "a", "b", "c");
         deploy("a", TWO);
-        elect(DURABLE.group(), "b");
+        elect(DURABLE.group(), "a");
 
-        assertEquals(20_000, ask("a", replyTo -> new Put(new Filling(200, 0), replyTo)));
-        assertRejected(
-                "The caller's release has version 1",
-                () -> ask("c", replyTo -> new Put(new Adding(205, 20_000), replyTo)));
-        assertRejected("the leader's release has version 1", () -> ask("c", Deposit::new));
+        assertEquals(0, ask("a", Deposit::new));
 
-        waitAtMost(TIMEOUT).until(() -> leads(DURABLE.group(), "a"));
-        assertEquals(20_500, ask("c", Deposit::new));
+        deploy("b", TWO);
+        deploy("c", TWO);
+        assertEquals(11_000, ask("c", Deposit::new));
     }
 
     @ParameterizedTest

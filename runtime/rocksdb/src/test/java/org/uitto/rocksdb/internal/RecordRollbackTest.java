@@ -88,7 +88,7 @@ class RecordRollbackTest {
         var older = deploy(Older.class, context -> new RecordBehavior<Older>(context) {});
 
         assertRejected("@Removed", () -> older.update("a", _ -> new Older(2)));
-        assertEquals(Optional.of(new Older(1)), older.get("a"));
+        assertRejected("a value in the field cents", () -> older.get("a"));
         assertTrue(older.create("b", new Older(1)) && older.delete("b"));
         var newer = deploy(Newer.class, context -> new RecordBehavior<Newer>(context) {});
         assertEquals(Optional.of(new Newer(1, 50)), newer.update("a", account -> account));
@@ -139,11 +139,10 @@ class RecordRollbackTest {
         BlockingRecords<Dropped> canary =
                 Records.<Dropped>of(client(Dropped.class), key()).blocking();
 
-        assertRejected("[cents]", () -> canary.update("a", _ -> new Dropped(4)));
-        assertRejected("[cents]", () -> addTwoOnce(canary));
+        assertRejected("cents", () -> canary.update("a", _ -> new Dropped(4)));
+        assertRejected("cents", () -> addTwoOnce(canary));
         assertEquals(Optional.of(new Newer(2, 200)), leader.get("a"));
-        assertTrue(canary.create("b", new Dropped(1)));
-        assertEquals(Optional.of(new Dropped(3)), canary.update("b", _ -> new Dropped(3)));
+        assertRejected("has removed cents", () -> canary.create("b", new Dropped(1)));
 
         var announced = deploy(Announced.class, context -> new RecordBehavior<Announced>(context) {});
         BlockingRecords<Dropped> caller =

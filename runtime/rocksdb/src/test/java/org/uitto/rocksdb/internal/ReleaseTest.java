@@ -166,6 +166,7 @@ class ReleaseTest {
     private final Map<String, String> addresses = new TreeMap<>();
     private final Map<String, ActorSystem<Void>> running = new HashMap<>();
     private String store = "disk";
+    private int protocolVersion = ProtocolVersion.EIGHTH;
     private boolean hasSingleActor;
     private boolean isDurableState;
     private int backupCount;
@@ -289,8 +290,8 @@ class ReleaseTest {
 
         deploy("a", Release.PLAIN); // Without the annotation, the name becomes free for a new field.
         snapshot("a");
-        deploy("a", Release.CREDIT);
-        assertCredit(0);
+        deploy("a", Release.ANNOUNCED);
+        assertEquals(new Announced(1, 0).toString(), grant("anna", READ));
     }
 
     @Tag("thorough")
@@ -383,23 +384,17 @@ class ReleaseTest {
 
     @Tag("thorough")
     @Test
-    void theValuesOfAFieldAreKeptAfterARollbackUntilTheyAreGivenUp() {
+    void theValuesOfAFieldAreKeptThroughASplitAfterARollback() {
         startWithCredit(500, "a");
         snapshot("a");
 
-        for (String kind : List.of("disk", "heap")) {
-            store = kind;
-            deploy("a", Release.PLAIN);
-            String error = assertThrows(CompletionException.class, this::split).toString();
-            assertTrue(error.contains("Nothing has moved") && error.contains("@Removed"), error);
-            assertEquals(new Plain(1).toString(), grant("anna", READ));
-        }
-        assertEquals(SnapshotOutcome.Result.FAILED, requestSnapshot("a"));
+        deploy("a", Release.PLAIN);
+        split();
+        assertRejected("a value in the field credit", () -> grant("anna", READ));
 
         deploy("a", Release.CREDIT);
         assertCredit(500);
         deploy("a", Release.DROPPED);
-        split();
         assertEquals(new Dropped(1).toString(), grant("anna", READ));
     }
 
@@ -430,49 +425,24 @@ class ReleaseTest {
     }
 
     @Tag("thorough")
-    @Test
-    void aCanaryThatHasLoggedEventsWithoutAFieldIsRolledBack() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCanaryThatHasRemovedAFieldLogsNothingWithoutIt(boolean logsStates) {
+        protocolVersion = ProtocolVersion.PRESENT;
+        isDurableState = logsStates;
         hasSingleActor = true;
         startWithCredit(500, "a", "b", "c");
         deploy("c", Release.DROPPED);
         lead("c");
         leadSingleActor("c");
-        grant("ben", 0);
-        askSingleActor(0);
-        assertEquals(new Credit(1, 0).toString(), read("a", "ben"));
+
+        assertEquals(new Credit(1, 7).toString(), grant("ben", 7));
+        assertEquals(new Credit(1, 7).toString(), askSingleActor(7));
 
         deploy("c", Release.CREDIT);
         lead("c");
-        assertEquals(new Credit(1, 7).toString(), grant("ben", 7));
-        assertEquals(new Credit(1, 7).toString(), askSingleActor(7));
+        assertEquals(new Credit(1, 7).toString(), grant("ben", READ));
         assertCredit(500);
-    }
-
-    @Tag("thorough")
-    @ParameterizedTest
-    @ValueSource(strings = {"heap", "disk"})
-    void durableStatesAreServedWhileOneReleaseRemovesAField(String kind) {
-        store = kind;
-        isDurableState = true;
-        hasSingleActor = true;
-        String dropped = new Dropped(1).toString();
-        startWithCredit(500, "a", "b", "c");
-        askSingleActor(500);
-        deploy("c", Release.DROPPED);
-        lead("c");
-        leadSingleActor("c");
-        grant("anna", 0);
-        askSingleActor(0);
-
-        assertEquals(dropped, read("a", "anna"));
-
-        awaitHandoverBy("a");
-        for (String node : List.of("a", "b")) {
-            assertEquals(dropped, grant("anna", 0));
-            assertEquals(dropped, askSingleActor(0));
-            deploy(node, Release.DROPPED);
-            assertEquals(0, status(node).failedEntities().count());
-        }
     }
 
     @Tag("thorough")
@@ -482,11 +452,7 @@ class ReleaseTest {
         store = kind;
         startWithCredit(500, "a", "b", "c");
         deploy("c", Release.DROPPED);
-        waitAtMost(TIMEOUT)
-                .until(
-                        () -> status("c").group(),
-                        group -> group.log().snapshot().isPresent()
-                                && group.disk().writesUnderWay() == 0);
+        snapshot("c");
 
         deploy("c", Release.CREDIT);
 
@@ -496,39 +462,15 @@ class ReleaseTest {
 
     @Tag("thorough")
     @Test
-    void peersLearnARemovalFromARestartedCanary() {
-        isDurableState = true;
+    void aRollbackServesNoDefaultUnlessItDeclaresThat() {
         startWithCredit(500, "a", "b", "c");
-        lead("c");
-        snapshot("c");
-        deploy("c", Release.DROPPED);
-        waitAtMost(TIMEOUT)
-                .until(
-                        () -> status("c").group(),
-                        group -> group.log().snapshot().isPresent()
-                                && group.disk().writesUnderWay() == 0);
-        deploy("c", Release.DROPPED);
-        lead("c");
-
-        grant("anna", 0);
-
-        waitAtMost(TIMEOUT).until(() -> status("a").failedEntities().count() == 1);
-    }
-
-    @Tag("thorough")
-    @Test
-    void aRollbackServesNoDefaultInADurableStateUnlessItDeclaresThat() {
-        isDurableState = true;
-        startWithCredit(500, "a", "b", "c");
-        grant("ben", 7);
+        List.of("a", "b").forEach(node -> deploy(node, Release.ANNOUNCED));
         deploy("c", Release.DROPPED);
         lead("c");
         grant("ben", 0);
-        waitAtMost(TIMEOUT).until(() -> status("a").failedEntities().count() == 1);
 
-        deploy("c", Release.CREDIT);
-        assertRejected("@Removed(\"credit\")", () -> grant("ben", READ));
-        assertCredit(500);
+        restart("c", Release.CREDIT);
+        awaitRefusal("c", "@Removed(\"credit\")");
 
         deploy("c", Release.ANNOUNCED);
         lead("c");
@@ -539,14 +481,14 @@ class ReleaseTest {
     @Tag("thorough")
     @ParameterizedTest
     @ValueSource(strings = {"heap", "disk"})
-    void aReleaseThatWouldRejectAllUpdatesStopsAtItsFirstNode(String kind) {
+    void aReleaseThatLacksAFieldWithValuesStopsAtItsFirstNode(String kind) {
         store = kind;
         isDurableState = true;
         startWithCredit(500, "a", "b", "c");
         snapshot("c");
 
         restart("c", Release.PLAIN);
-        awaitRefusal("c", "give up its values with @Removed");
+        awaitRefusal("c", "To discard its values");
 
         deploy("c", Release.CREDIT);
         lead("c");
@@ -568,12 +510,9 @@ class ReleaseTest {
         askSingleActor(500);
         requestSnapshot("a");
 
-        deploy("a", Release.PLAIN);
+        restart("a", Release.PLAIN);
         assertRejected("@Removed", () -> grant("anna", 0));
-        Raft.get(system("a"))
-                .ref(Grant.class, "single")
-                .tell(new Grant(0, system("a").ignoreRef()));
-        assertEquals(new Plain(1).toString(), askSingleActor(READ));
+        awaitFailureOfSingleActor("a");
 
         deploy("a", Release.CREDIT);
         assertCredit(500);
@@ -587,9 +526,9 @@ class ReleaseTest {
     void anOlderLeaderOfDurableStatesHandsOverToTheNewerRelease() {
         isDurableState = true;
         startWithCredit(0, "a", "b", "c");
-        deploy("b", Release.PLAIN);
         grant("anna", 500);
-        waitAtMost(TIMEOUT).until(() -> status("b").release().skipsData());
+        restart("b", Release.PLAIN);
+        awaitRefusal("b", "a value in the field credit");
 
         awaitHandoverBy("b");
 
@@ -632,9 +571,9 @@ class ReleaseTest {
         BackupReport base = backUp(Optional.of(full.file()));
         assertEquals(List.of(), base.wholeAgain());
 
-        deploy("c", Release.CREDIT);
+        deploy("c", Release.ANNOUNCED);
         lead("c");
-        updated.forEach(node -> deploy(node, Release.CREDIT));
+        updated.forEach(node -> deploy(node, Release.ANNOUNCED));
         grant("ben", 7);
         restore(backUp(Optional.of(base.file())));
 
@@ -704,7 +643,7 @@ class ReleaseTest {
                 "uitto.members",
                 addresses,
                 "uitto.raft.initial-protocol-version",
-                ProtocolVersion.EIGHTH,
+                protocolVersion,
                 "uitto.entities.store",
                 store,
                 "uitto.data-directory",

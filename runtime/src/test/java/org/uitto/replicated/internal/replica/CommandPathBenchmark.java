@@ -196,7 +196,8 @@ public class CommandPathBenchmark {
                         context,
                         new EventAndReplySizeLimits(settings, LargeMessages.get(kit.system())),
                         null,
-                        Optional::empty));
+                        Optional::empty,
+                        (_, _) -> true));
         BatchHeader header = new BatchHeader(SESSION, 1, 1, 1, 1, false);
         LeaderSession session = Objects.requireNonNull(leadership.admit(
                 new ReplicaInput.CommandBatch(proxy, header, new ReplicaInput.LocalCommands(List.of(command)))));

@@ -26,7 +26,6 @@ import org.uitto.entity.internal.storage.MovePage;
 import org.uitto.entity.records.RecordBehavior;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.StoredValue;
 import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.replicated.Effect;
@@ -39,7 +38,7 @@ final class EntityEventHandler<Command> {
 
     private final EntityTypeKey<Command> key;
     private final KryoCodec codec;
-    private final VersionListener<Omission> versions;
+    private final VersionListener versions;
     private final ActiveEntityCache<Command> active;
     private final EntityFailures<Command> failures;
     private BiConsumer<Long, MovePage> onCopied = (_, _) -> {};
@@ -47,10 +46,7 @@ final class EntityEventHandler<Command> {
 
     /** @param versions receives how the stored states and events that are read differ from the classes */
     EntityEventHandler(
-            EntityTypeKey<Command> key,
-            KryoCodec codec,
-            ActiveEntityCache<Command> active,
-            VersionListener<Omission> versions) {
+            EntityTypeKey<Command> key, KryoCodec codec, ActiveEntityCache<Command> active, VersionListener versions) {
         this.versions = versions;
         this.key = key;
         this.codec = codec;
@@ -143,7 +139,7 @@ final class EntityEventHandler<Command> {
             case EntityEvent.ChunkCopied copied ->
                 MoveHandler.apply(entities, copied, page -> {
                     onCopied.accept(copied.moveId(), page);
-                    return page.addTo(entities, codec, versions.forWholeState(), failures::recovered);
+                    return page.addTo(entities, codec, versions, failures::recovered);
                 });
             case EntityEvent.SplitUpdated _, EntityEvent.SlicesMoved _, EntityEvent.SlicesReleased _ ->
                 SplitHandler.apply(key, entities, event);

@@ -18,12 +18,13 @@ import org.uitto.entity.internal.storage.FailedEntityRecord;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.StoredValue;
 import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.FailedEntities.Failure;
+import org.uitto.replicated.internal.machine.TemporaryRejectionException;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 
 /**
  * Confines the failure of an entity to that entity. When a committed event cannot be applied, the entity becomes a {@link FailedEntityRecord}, which collects
@@ -45,7 +46,7 @@ final class EntityFailures<Command> {
 
     private final EntityTypeKey<Command> key;
     private final KryoCodec codec;
-    private final VersionListener<Omission> versions;
+    private final VersionListener versions;
     private final ActiveEntityCache<Command> cache;
     private final Applier applier;
 
@@ -57,7 +58,7 @@ final class EntityFailures<Command> {
     EntityFailures(
             EntityTypeKey<Command> key,
             KryoCodec codec,
-            VersionListener<Omission> versions,
+            VersionListener versions,
             ActiveEntityCache<Command> cache,
             Applier applier) {
         this.versions = versions;
@@ -77,7 +78,7 @@ final class EntityFailures<Command> {
         EntityRecord record =
                 found instanceof FailedEntityRecord failed ? find(retry(entities, id, failed, false), id) : found;
         if (record instanceof FailedEntityRecord failed) {
-            throw unavailable(failed.failure(), null);
+            throw unavailable(failed);
         }
         try {
             ActiveEntity<Command> entity =
@@ -93,7 +94,9 @@ final class EntityFailures<Command> {
                     && notActivated.size() < FailedEntities.MAX_NAMED) { // Otherwise the id may just be invalid.
                 notActivated.put(id, failure);
             }
-            throw unavailable(failure, e);
+            throw record != null && record.orFailed(id) instanceof FailedEntityRecord failed && isUnreadable(failed)
+                    ? refusal(failure)
+                    : unavailable(failure, e);
         }
     }
 
@@ -123,7 +126,7 @@ final class EntityFailures<Command> {
     /** Throws an {@link IllegalStateException} if the entity with {@code id} has failed. */
     void requireAvailable(EntityTable entities, String id) {
         if (entities.failedCount() > 0 && find(entities, id) instanceof FailedEntityRecord failed) {
-            throw unavailable(failed.failure(), null);
+            throw unavailable(failed);
         }
     }
 
@@ -159,10 +162,7 @@ final class EntityFailures<Command> {
             next = state == null
                     ? entities.without(slice, id, current)
                     : entities.with(
-                            slice,
-                            id,
-                            current,
-                            new EntityRecord(codec.rest(valueOf(state, true)), failed.sequenceNr()));
+                            slice, id, current, new EntityRecord(codec.rest(valueOf(state)), failed.sequenceNr()));
         } catch (KryoSerializationException e) {
             String error = "state " + className(Objects.requireNonNull(state)) + ": " + e.getMessage();
             Failure failure = report(new Failure(id, "", error), e, logs);
@@ -175,14 +175,7 @@ final class EntityFailures<Command> {
                 next = applier.apply(
                         next,
                         record,
-                        event instanceof Happened happened
-                                ? happened.withEvent(valueOf(
-                                        happened.event(),
-                                        cache.activate(record, id)
-                                                .instance()
-                                                .runner()
-                                                .logsStates()))
-                                : event);
+                        event instanceof Happened happened ? happened.withEvent(valueOf(happened.event())) : event);
             } catch (Throwable e) {
                 Failure failure = failure(event, ApplicationExceptionPolicy.contain(e), logs);
                 return next.with(
@@ -228,6 +221,30 @@ final class EntityFailures<Command> {
         return new IllegalStateException(key.name() + " " + failure.text(), cause);
     }
 
+    private IllegalStateException unavailable(FailedEntityRecord failed) {
+        return isUnreadable(failed) ? refusal(failed.failure()) : unavailable(failed.failure(), null);
+    }
+
+    /** Another release can serve the entity, so a durable message waits for that. */
+    private TemporaryRejectionException refusal(Failure failure) {
+        return new TemporaryRejectionException(ErrorCode.UNREADABLE_ENTITY, key.name() + " " + failure.text());
+    }
+
+    /** Returns whether the classes refuse the state or the next event, as opposed to a handler that fails. */
+    private boolean isUnreadable(FailedEntityRecord failed) {
+        try {
+            if (failed.lastState() != null) {
+                valueOf(failed.lastState());
+            }
+            if (!failed.pending().isEmpty() && failed.pending().head() instanceof Happened next) {
+                valueOf(next.event());
+            }
+            return false;
+        } catch (KryoSerializationException _) {
+            return true;
+        }
+    }
+
     private @Nullable EntityRecord find(EntityTable entities, String id) {
         return entities.find(key.sliceOf(id), id);
     }
@@ -247,10 +264,8 @@ final class EntityFailures<Command> {
         }
     }
 
-    private Object valueOf(Object retained, boolean isState) throws KryoSerializationException {
-        return retained instanceof StoredValue stored
-                ? stored.value(codec, isState ? versions.forWholeState() : versions)
-                : retained;
+    private Object valueOf(Object retained) throws KryoSerializationException {
+        return retained instanceof StoredValue stored ? stored.value(codec, versions) : retained;
     }
 
     private String className(Object retained) {

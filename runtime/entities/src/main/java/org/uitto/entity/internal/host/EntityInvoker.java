@@ -7,7 +7,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityEvent;
@@ -22,18 +21,13 @@ import org.uitto.entity.internal.timers.NestedBehaviorTimers;
 import org.uitto.entity.internal.timers.TimerOwner;
 import org.uitto.entity.records.RecordBehavior.Changed;
 import org.uitto.entity.records.RecordCommand;
-import org.uitto.kryo.KryoCodec;
-import org.uitto.kryo.Omission;
-import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.NumberedEvent;
-import org.uitto.replicated.RequiresAllFields;
 import org.uitto.replicated.internal.behavior.AppliedEvent;
 import org.uitto.replicated.internal.behavior.DeterminismCheck;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
-import org.uitto.replicated.internal.codec.OverwriteCheck;
 import org.uitto.replicated.internal.codec.SerializedEvent;
 import org.uitto.replicated.internal.copy.Immutability;
 import org.uitto.replicated.internal.effect.Decision;
@@ -54,11 +48,6 @@ final class EntityInvoker<Command> {
     private final StateMachineContext context;
     private final MutableStateCopier guard;
 
-    /** The data that the store has skipped since the replica last asked. */
-    private final VersionDifferences<Omission> differences;
-
-    private final OverwriteCheck overwrites;
-
     /** Null unless this node leads. */
     private @Nullable ActivationHandler<Command> activations;
 
@@ -69,16 +58,13 @@ final class EntityInvoker<Command> {
             EntityTypeKey<Command> key,
             EntityEventHandler<Command> events,
             GroupCount groupCount,
-            MutableStateCopier guard,
-            VersionDifferences<Omission> differences) {
+            MutableStateCopier guard) {
         this.context = context;
         this.key = key;
         this.events = events;
         this.groupCount = groupCount;
         this.guard = guard;
         this.determinism = DeterminismCheck.of(context.changes());
-        this.differences = differences;
-        this.overwrites = new OverwriteCheck(KryoCodec.get(context.system()));
 
         this.roundTrips =
                 new EventAndStateRoundTripCheck(context.system(), true, context.checks(), context.protocolVersion());
@@ -129,19 +115,6 @@ final class EntityInvoker<Command> {
         return invocation;
     }
 
-    private void requireCompleteState(String id) {
-        if (differences.hasOmissions() || !context.isStateTrusted().getAsBoolean()) {
-            throw context.incompleteState("Entity " + id + " of " + key.name());
-        }
-    }
-
-    private void requireHighestVersions(String id, Object message, ActivationHandler.Source source, Stream<?> events) {
-        boolean isAdmitted = source == ActivationHandler.Source.CLIENT || source == ActivationHandler.Source.STASH;
-        overwrites.refusalOfWrite(message, isAdmitted, events).ifPresent(refusal -> {
-            throw context.outdatedVersion("Entity " + id + " of " + key.name(), refusal);
-        });
-    }
-
     /** Handles a client's command or read for a {@linkplain PlainRecords plain} record; null for any other entity. */
     @Nullable
     Decision<EntityEvent, EntityTable> handlePlain(EntityTable entities, String id, Object received) {
@@ -163,7 +136,7 @@ final class EntityInvoker<Command> {
             Changed<?> changed = Inside.events(effect).getFirst();
             boolean isImmutable =
                     changed.value().filter(Immutability::followsFromClass).isPresent();
-            return change(entities, id, found, message, isImmutable ? changed : guard.detached(changed), reply);
+            return change(entities, id, found, isImmutable ? changed : guard.detached(changed), reply);
         }
         events.failures().onRemoved(id);
         List<Step> steps = List.of(Step.Reply.of(reply.replyTo(), () -> reply.messageFor(Done.getInstance())));
@@ -175,16 +148,12 @@ final class EntityInvoker<Command> {
             EntityTable entities,
             String id,
             @Nullable EntityRecord found,
-            Object message,
             Changed<?> changed,
             PostCommitSideEffect.Reply<Object> reply) {
         SerializedEvent serialized = roundTrips.asStored(changed) instanceof SerializedEvent own ? own : null;
         Changed<?> readBack = serialized == null ? changed : (Changed<?>) serialized.readBack();
         Object value = readBack.value().orElse(null);
-        if (found != null && message instanceof RequiresAllFields) {
-            requireCompleteState(id);
-            requireHighestVersions(id, message, ActivationHandler.Source.CLIENT, Stream.of(changed));
-        }
+
         roundTrips.require(List.of(changed), value);
 
         NumberedEvent event = NumberedEvent.of(found == null ? 1 : found.sequenceNr() + 1, changed);
@@ -279,18 +248,7 @@ final class EntityInvoker<Command> {
             Decision<AppliedEvent<Object>, Object> own = call != null && call.repeat() != null
                     ? Decision.of(entity.state(), call.repeat())
                     : withInitialSignals(() -> runHandler(message));
-            if (found != null
-                    && !own.events().isEmpty()
-                    && (message instanceof RequiresAllFields
-                            || (instance.runner().isDurableState()
-                                    && !own.events().getFirst().endsLife()))) {
-                requireCompleteState(id);
-                requireHighestVersions(
-                        id,
-                        message,
-                        source,
-                        own.events().stream().map(applied -> applied.event().event()));
-            }
+
             if (stashable instanceof FiredTimer timer) {
                 times = timer.recordIn(times, own.has(Step.Control.STASH));
             }

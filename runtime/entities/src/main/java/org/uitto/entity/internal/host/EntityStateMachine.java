@@ -150,8 +150,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
                         definition.inspector::rowClass,
                         definition::passiveBehavior));
         this.groupCount = new GroupCount(setup, effects);
-        this.invoker = new EntityInvoker<>(
-                context, key, events, groupCount, guard, store.versions().differences());
+        this.invoker = new EntityInvoker<>(context, key, events, groupCount, guard);
         this.timers = new EntityTimers<>(key, invoker::startForTimer, events::speculate, context.clock());
         this.importer = new EntityImporter<>(key, invoker, effects, events);
         this.splits = new SplitHandler(key, effects, setup.splits());

@@ -8,7 +8,6 @@ import org.uitto.entity.internal.storage.EntityStore;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.UniqueRows;
 import org.uitto.kryo.KryoCodec;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.effect.KeyedCommand;
@@ -38,7 +37,7 @@ record StoreHost<Command>(EntityHost<Command> definition, ActorSystem<?> system,
     }
 
     @Override
-    public BiFunction<EntityTable, String, EntityTable> newRecovery(VersionListener<Omission> listener) {
+    public BiFunction<EntityTable, String, EntityTable> newRecovery(VersionListener listener) {
         KryoCodec codec = KryoCodec.get(system);
         var cache = new ActiveEntityCache<>(
                 system, definition.key, definition.behaviors, codec, MutableStateCopier.ofEntities(codec), null);

@@ -25,9 +25,8 @@ import org.uitto.entity.internal.view.ViewReply;
 import org.uitto.entity.internal.view.ViewRequest;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.StoredValue;
-import org.uitto.kryo.internal.release.MessageListener;
+import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.replicated.Consistency;
 
 /** Reads a view from all groups of its entity type, and merges their rows. Thread-safe. */
@@ -68,7 +67,7 @@ public final class ViewReader<Value> {
         KryoCodec codec = KryoCodec.get(router.node().system());
         return new ViewReader<>(router, view.typeKey(), view.name(), view.version(), view, stored -> {
             try {
-                return (Value) stored.value(codec, (MessageListener<Omission>) codec::logOmission);
+                return (Value) stored.value(codec, ReadMode.MESSAGE);
             } catch (KryoSerializationException e) {
                 throw new IllegalStateException(
                         "This process cannot read a value of " + view + ": " + e.getMessage(), e);

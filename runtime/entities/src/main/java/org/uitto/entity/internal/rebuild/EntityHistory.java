@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
@@ -17,7 +16,7 @@ import org.uitto.entity.internal.layout.GroupLayout;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.history.EventPage;
-import org.uitto.kryo.Omission;
+import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.replicated.internal.events.EventPageSource;
 import org.uitto.replicated.internal.events.EventReader;
 import org.uitto.replicated.internal.events.EventReader.Persisted;
@@ -70,7 +69,7 @@ public final class EntityHistory {
     }
 
     /** Reads the page at {@code from} of the history that ends at {@code lastIndex} in this group. */
-    CompletionStage<Page> read(String entityId, HistoryPosition from, long lastIndex, Consumer<Omission> omissions) {
+    CompletionStage<Page> read(String entityId, HistoryPosition from, long lastIndex, ReadMode mode) {
         HistoryPosition afterGap = gaps.get(from);
         if (afterGap != null) {
             return completedFuture(new Page(true, List.of(), afterGap, false));
@@ -83,11 +82,11 @@ public final class EntityHistory {
                             pages.expectCommitted(); // This node may have an outdated replica of a former owner.
                             return endIndex(pages, from.owner(), lastIndex)
                                     .thenCompose(end -> from.index() > end
-                                            ? completedFuture(decode(
-                                                    entityId, from, EventPage.empty(from.index()), end, omissions))
+                                            ? completedFuture(
+                                                    decode(entityId, from, EventPage.empty(from.index()), end, mode))
                                             : pages.from(from.index())
                                                     .thenApplyAsync(
-                                                            page -> decode(entityId, from, page, end, omissions),
+                                                            page -> decode(entityId, from, page, end, mode),
                                                             executor()));
                         },
                         executor());
@@ -101,12 +100,12 @@ public final class EntityHistory {
     }
 
     private synchronized Page decode(
-            String entityId, HistoryPosition from, EventPage page, long endIndex, Consumer<Omission> omissions) {
+            String entityId, HistoryPosition from, EventPage page, long endIndex, ReadMode mode) {
         if (reader == null) {
             reader = new EventReader(node.system());
         }
         List<HistoryEntry> entries = new ArrayList<>();
-        for (Persisted command : reader.read(page, from.index(), omissions)) {
+        for (Persisted command : reader.read(page, from.index(), mode)) {
             if (command.index() <= endIndex) {
                 HistoryEntry.of(entityId, command).ifPresent(entries::add);
             }

@@ -51,11 +51,7 @@ final class InspectionHandler {
                 new PageKey(query.readerId(), query.entityId(), query.from().get());
         CompletableFuture<Reply> page = pages.computeIfAbsent(
                 key,
-                _ -> history.read(
-                                key.entityId(),
-                                key.from(),
-                                appliedIndex,
-                                EventReader.checking(KryoCodec.get(system)::logOmission))
+                _ -> history.read(key.entityId(), key.from(), appliedIndex, EventReader.CHECKING)
                         .thenApplyAsync(InspectionHandler::events, history.executor())
                         .exceptionally(Reply::of)
                         .toCompletableFuture());

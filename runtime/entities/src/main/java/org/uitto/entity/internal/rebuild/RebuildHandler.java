@@ -209,12 +209,7 @@ public final class RebuildHandler<Command> {
                 return Outcome.of(Status.PENDING, "");
             }
             jobs.remove(id);
-            if (job.differences.isLossy() && !context.isStateTrusted().getAsBoolean()) {
-                return Outcome.of(
-                        Status.REFUSED,
-                        "the leader's classes cannot represent all data of its events. Finish the rolling update,"
-                                + " or declare removed fields with @Removed, and rebuild again");
-            }
+
             Optional<String> refusal = record == null ? job.refusal() : job.replay.refusal(lastSequenceNr);
             return refusal.isPresent() ? Outcome.of(Status.REFUSED, refusal.get()) : replace(id, record, job.replay);
         } catch (Throwable e) {

@@ -8,7 +8,6 @@ import org.uitto.entity.internal.storage.FailedEntityRecord;
 import org.uitto.entity.internal.storage.ImportedState;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.StoredValue;
 import org.uitto.kryo.internal.release.VersionListener;
@@ -37,14 +36,14 @@ public final class RebuiltState {
     }
 
     /** Returns the record in {@code event}: a failed one if this node cannot read the state, and null if the entity is removed. */
-    public static @Nullable EntityRecord recordOf(Happened event, KryoCodec codec, VersionListener<Omission> versions) {
+    public static @Nullable EntityRecord recordOf(Happened event, KryoCodec codec, VersionListener versions) {
         byte[] bytes = (byte[]) event.event(ImportedState.class).state();
         if (bytes.length == 0) {
             return null;
         }
         StoredValue state = StoredValue.ofBytes(bytes, codec);
         try {
-            return new EntityRecord(codec.rest(state.value(codec, versions.forWholeState())), event.sequenceNr());
+            return new EntityRecord(codec.rest(state.value(codec, versions)), event.sequenceNr());
         } catch (KryoSerializationException _) {
             return FailedEntityRecord.of(event.entityId(), state, EntityRecord.NO_TIMERS, event.sequenceNr());
         }

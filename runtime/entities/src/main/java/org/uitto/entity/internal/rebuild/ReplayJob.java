@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityEvent;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.replicated.NumberedEvent;
@@ -30,7 +29,7 @@ final class ReplayJob<Command> {
     final EntityReplay<Command> replay;
 
     /** The differences between the events of the history and the classes of this node. */
-    final VersionDifferences<Omission> differences = VersionDifferences.ofUnconverted();
+    final VersionDifferences differences = VersionDifferences.ofUnconverted();
 
     private final String entityId;
     private final EntityHistory history;

@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.kryo.KryoCodec;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.kryo.internal.schema.ClassSchema;
+import org.uitto.kryo.internal.schema.Incompatibility;
 import org.uitto.replicated.internal.machine.UnreadableValues;
 import org.uitto.store.internal.WorkingCopy;
 import org.uitto.store.internal.rows.Row;
@@ -36,7 +36,7 @@ public final class RecordRewriter {
     private final WorkingCopy copy;
     private final RewritableRecords codec;
     private final KryoCodec kryo;
-    private final VersionListener<Omission> rewrittenListener;
+    private final VersionListener rewrittenListener;
 
     private RewriteFindings findings = new RewriteFindings();
     private boolean mayWrite = true;
@@ -51,12 +51,11 @@ public final class RecordRewriter {
 
     private volatile Set<String> classNames = Set.of();
     private volatile UnreadableValues unreadable = UnreadableValues.NONE;
-    private volatile boolean hasUnknownData;
     private volatile boolean hasIncompatibleSchema;
 
     /** @param rewrittenListener receives the classes whose old versions only the last snapshot still has */
     public RecordRewriter(
-            WorkingCopy copy, RewritableRecords codec, KryoCodec kryo, VersionListener<Omission> rewrittenListener) {
+            WorkingCopy copy, RewritableRecords codec, KryoCodec kryo, VersionListener rewrittenListener) {
         this.copy = copy;
         this.codec = codec;
         this.kryo = kryo;
@@ -77,11 +76,7 @@ public final class RecordRewriter {
         return unreadable;
     }
 
-    public boolean hasUnknownData() {
-        return hasUnknownData;
-    }
-
-    /** Returns whether the store has ever had a record that the classes cannot read. Only a pass shows whether it still has. */
+    /** Returns whether the store has ever had a schema whose records the classes may refuse. Only a pass shows whether they do. */
     boolean hasIncompatibleSchema() {
         return hasIncompatibleSchema;
     }
@@ -126,7 +121,7 @@ public final class RecordRewriter {
     public void resume(byte[] progress) {
         kryo.versions().addAll(storedSchemas());
         hasIncompatibleSchema = kryo.incompatibilities(storedSchemas()).stream()
-                .anyMatch(each -> each.kind().refusesAll());
+                .anyMatch(each -> each.kind() != Incompatibility.Kind.SOME_VALUES);
         start(EntityTypeKey.SLICES);
         if (progress.length > 0) {
             ByteBuffer saved = ByteBuffer.wrap(progress);
@@ -193,9 +188,7 @@ public final class RecordRewriter {
         if (remaining == 0 || findings.unreadable.count() > unreadable.count()) {
             unreadable = findings.unreadable;
         }
-        if (remaining == 0 || findings.hasUnknownData) {
-            hasUnknownData = findings.hasUnknownData;
-        }
+
         if (remaining == 0) {
             codec.setAllCurrent(names.isEmpty());
             if (names.isEmpty()) {

@@ -4,7 +4,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoCodec;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.StoredValue;
 import org.uitto.kryo.internal.release.VersionDifferences;
@@ -20,15 +19,10 @@ public final class RewriteFindings {
 
     UnreadableValues unreadable = UnreadableValues.NONE;
 
-    /** Whether a record has a value that the classes have no field for. */
-    boolean hasUnknownData;
-
     /** See {@link StoredValue#rewrite}. */
     @Nullable
-    public RestingValue rewrite(StoredValue stored, KryoCodec codec, VersionDifferences<Omission> differences) {
-        RestingValue current = stored.rewrite(
+    public RestingValue rewrite(StoredValue stored, KryoCodec codec, VersionDifferences differences) {
+        return stored.rewrite(
                 codec, rewritten, kept, differences, error -> unreadable = unreadable.plus("State " + error));
-        hasUnknownData |= differences.hasOmissions();
-        return current;
     }
 }

@@ -16,9 +16,8 @@ import org.uitto.entity.internal.view.ViewReply;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.KryoSerializationException;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.StoredValue;
-import org.uitto.kryo.internal.release.MessageListener;
+import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.machine.MultiPartRead;
 
@@ -62,7 +61,7 @@ public interface ScanMessage {
             for (ViewReply.Row row : values.rows()) {
                 String id = ids.get(found.size());
                 try {
-                    Object value = row.value().value(codec, (MessageListener<Omission>) codec::logOmission);
+                    Object value = row.value().value(codec, ReadMode.MESSAGE);
                     found.add(new ListedRecord(id, row.position(), value));
                 } catch (KryoSerializationException e) {
                     throw new ReplicationException.Rejected("The read has failed, because this process cannot read "

@@ -19,7 +19,6 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.release.RecordRewriter;
 import org.uitto.entity.internal.release.RewriteScheduler;
 import org.uitto.kryo.KryoCodec;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.store.internal.StoreException;
@@ -81,7 +80,7 @@ public final class DiskStore implements StoredRows.Source {
             StateStore.Setup setup,
             Predicate<String> isActive,
             Function<DiskStore, DiskViews> newViews,
-            VersionListener<Omission> differences) {
+            VersionListener differences) {
         KryoCodec kryo = KryoCodec.get(system);
         this.key = key;
         this.setup = setup;

@@ -10,7 +10,6 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.replicated.ViewStatus;
@@ -30,7 +29,7 @@ public final class EntityStore implements StateStore<EntityTable> {
         boolean isActive(String entityId);
 
         /** Returns a function for another thread that tries to recover a failed entity. */
-        BiFunction<EntityTable, String, EntityTable> newRecovery(VersionListener<Omission> listener);
+        BiFunction<EntityTable, String, EntityTable> newRecovery(VersionListener listener);
     }
 
     private final EntityTypeKey<?> key;
@@ -38,7 +37,7 @@ public final class EntityStore implements StateStore<EntityTable> {
     private final Host host;
     private final ReplicaViews views;
     private final Set<DiskStore> stores = new LinkedHashSet<>();
-    private final VersionDifferences<Omission> differences = new VersionDifferences<>();
+    private final VersionDifferences differences = new VersionDifferences();
 
     private final boolean usesDisk;
 
@@ -273,7 +272,6 @@ public final class EntityStore implements StateStore<EntityTable> {
                         current.rewriter.classNames(),
                         current.rewrites.isPostponed(),
                         current.rewrites.isChecking(),
-                        current.rewriter.hasUnknownData(),
                         failed.plus(current.rewriter.unreadable()));
     }
 }

@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 import org.uitto.entity.EntityEvent;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.StoredValue;
 import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.store.internal.rows.Row;
@@ -62,7 +61,7 @@ public record MovePage(
     public EntityTable addTo(
             EntityTable table,
             KryoCodec codec,
-            VersionListener<Omission> versions,
+            VersionListener versions,
             BiFunction<EntityTable, String, EntityTable> recovery) {
         StoredEntityCodec entities = new StoredEntityCodec(codec, versions);
         schemas.forEach(entities::register);

@@ -71,9 +71,8 @@ public final class MovePageReader {
 
     /** Reads a page on this thread. From the disk store it has what has been written so far. */
     static MovePage readNow(EntityTable table, byte[] position, KryoCodec codec) {
-        StoredEntityCodec entities = table.isOnDisk()
-                ? table.disk().store().codec
-                : new StoredEntityCodec(codec, new VersionDifferences<>());
+        StoredEntityCodec entities =
+                table.isOnDisk() ? table.disk().store().codec : new StoredEntityCodec(codec, new VersionDifferences());
         return new MovePageReader(table, entities).from(position);
     }
 

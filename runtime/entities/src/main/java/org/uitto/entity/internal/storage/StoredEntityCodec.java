@@ -16,7 +16,6 @@ import org.uitto.entity.internal.release.RewriteFindings;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.StoredValue;
 import org.uitto.kryo.internal.release.VersionDifferences;
@@ -71,13 +70,13 @@ public final class StoredEntityCodec implements RewritableRecords {
     private final List<Schemas> byNumber = new CopyOnWriteArrayList<>();
     private final Map<ClassShapes, Schemas> byContent = new HashMap<>();
 
-    private final VersionListener<Omission> listener;
+    private final VersionListener listener;
     private volatile boolean isAllCurrent = true;
 
     private volatile boolean hasUnconverted;
 
     /** @param listener receives how the states that are decoded differ from the classes */
-    public StoredEntityCodec(KryoCodec codec, VersionListener<Omission> listener) {
+    public StoredEntityCodec(KryoCodec codec, VersionListener listener) {
         this.codec = codec;
         this.listener = listener;
     }
@@ -235,8 +234,7 @@ public final class StoredEntityCodec implements RewritableRecords {
         } catch (RuntimeException e) {
             throw corrupt(id, e);
         }
-        VersionDifferences<Omission> differences =
-                hasUnconverted ? VersionDifferences.ofUnconverted() : new VersionDifferences<>();
+        VersionDifferences differences = hasUnconverted ? VersionDifferences.ofUnconverted() : new VersionDifferences();
         RestingValue state = findings.rewrite(stored, codec, differences);
         if (state == null) {
             return null;

@@ -172,7 +172,7 @@ public final class UniqueKeys {
         } else if (!isKnown
                 && wasKnown) { // Whether the command changes the key is unknown, so the index could neither keep nor
             // free it.
-            declarations.context.onIncompleteState().run();
+            declarations.context.onRejectedWrite().run();
             throw new RejectionException(declarations.unavailable(
                     declared.name(),
                     declared.version(),

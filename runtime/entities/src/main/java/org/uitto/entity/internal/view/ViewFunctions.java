@@ -238,7 +238,7 @@ public final class ViewFunctions {
     /** Returns whether a stored value is what the function has returned now, although its bytes or its schemas may differ. */
     public boolean isSame(StoredValue stored, RestingValue computed) {
         try {
-            Object value = stored.value(codec, _ -> {});
+            Object value = stored.value(codec);
             return codec.rest(value).hasBytesOf(computed) || value.equals(codec.wake(computed));
         } catch (Throwable e) {
             ApplicationExceptionPolicy.contain(e);

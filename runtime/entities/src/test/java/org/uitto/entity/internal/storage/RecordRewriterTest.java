@@ -39,7 +39,6 @@ import org.uitto.kryo.Formerly;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.NotMigrated;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.Removed;
 import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.SchemaVersion;
@@ -461,6 +460,15 @@ class RecordRewriterTest {
     }
 
     @Removed("cents")
+    record AppendingAgain(long cents, List<Long> history) {
+        AppendingAgain {
+            if (!history.contains(cents)) {
+                history.add(cents);
+            }
+        }
+    }
+
+    @Removed("cents")
     record Listed(List<Long> history) {}
 
     @Test
@@ -474,7 +482,7 @@ class RecordRewriterTest {
         assertTrue(early.rewriter.unreadable().count() > 0);
         assertFails(kryo(Listed.class).openingSnapshotOf(early), COUNT - 1, "Restore the field cents");
 
-        Release restored = kryo(Appending.class).openingSnapshotOf(early);
+        Release restored = kryo(AppendingAgain.class).openingSnapshotOf(early);
         restored.finish();
         kryo(Listed.class).openingSnapshotOf(restored).assertStates(id -> new Listed(List.of(id)));
     }
@@ -516,7 +524,7 @@ class RecordRewriterTest {
     }
 
     private final class Release {
-        final VersionDifferences<Omission> differences = new VersionDifferences<>();
+        final VersionDifferences differences = new VersionDifferences();
         final KryoCodec kryo;
         final StoredEntityCodec codec;
         final RecordRewriter rewriter;

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializable;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.store.internal.StoreException;
 import org.uitto.store.internal.rows.RowKey;
@@ -49,7 +48,7 @@ class StoredEntityCodecTest {
     }
 
     private static StoredEntityCodec codecOf(ActorTestKit kit, List<ClassShapes> schemas) {
-        StoredEntityCodec codec = new StoredEntityCodec(KryoCodec.get(kit.system()), new VersionDifferences<>());
+        StoredEntityCodec codec = new StoredEntityCodec(KryoCodec.get(kit.system()), new VersionDifferences());
         schemas.stream()
                 .map(ClassShapes::toBytes)
                 .forEach(bytes -> codec.register(ClassShapes.ofBytes(bytes, 0, bytes.length)));
@@ -75,20 +74,6 @@ class StoredEntityCodecTest {
             assertEquals(5, record.sequenceNr());
             assertEquals(new ImportOffset("Old|", 3, true), entity.importOffset);
         }
-    }
-
-    @Test
-    void skipsAndReportsAnUnknownField() throws IOException {
-        StoredEntityCodec writer = codecOf(NEW, List.of());
-        byte[] value = encode(writer, EntityRecord.of(new New(36, "Ada"), TIMES, 5));
-        VersionDifferences<Omission> differences = new VersionDifferences<>();
-        StoredEntityCodec reader = new StoredEntityCodec(KryoCodec.get(OLD.system()), differences);
-        writer.schemas().forEach(reader::register);
-
-        EntityRecord record = Objects.requireNonNull(reader.decode("id", value, false).record);
-
-        assertEquals(new Old("Ada"), record.state(KryoCodec.get(OLD.system())));
-        assertTrue(differences.isLossy());
     }
 
     @Test

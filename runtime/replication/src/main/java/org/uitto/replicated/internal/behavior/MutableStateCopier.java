@@ -239,9 +239,7 @@ public final class MutableStateCopier {
             if (kryo != null) {
                 return kryo.wake(kryo.rest(original));
             }
-            return serialization == null
-                    ? copy.value()
-                    : serialization.read(serialization.write(original)).value();
+            return serialization == null ? copy.value() : serialization.read(serialization.write(original));
         } catch (IllegalArgumentException | KryoSerializationException _) {
             return copy.value(); // The log and snapshots report a value that cannot be serialized.
         }

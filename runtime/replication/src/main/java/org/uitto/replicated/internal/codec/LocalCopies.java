@@ -6,7 +6,6 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.util.ByteString;
 import org.uitto.kryo.internal.ProtobufMessages;
 import org.uitto.kryo.internal.ReferencedClasses;
-import org.uitto.replicated.RequiresAllFields;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.part.Compound;
 import org.uitto.replicated.internal.part.InPart;
@@ -35,19 +34,14 @@ public final class LocalCopies {
     }
 
     /**
-     * Returns a command as a remote leader would read it: a {@link CodecException} if that would reject it for its serializer.
+     * Returns a command as a remote leader would read it.
      *
      * @param message the application's message within {@code command}, or {@code command} itself
      */
     @SuppressWarnings("ReferenceEquality")
     public Object ofCommand(Object command, Object message) {
         ChosenSerializers serializers = message == command ? commands : wrappedCommands;
-        if (!mayChange(message, serializers)) {
-            return command;
-        }
-        return message instanceof RequiresAllFields && serializers.boundTo(message) != null
-                ? new CodecException(CommandFieldCheck.missingSchema(message))
-                : copyOf(command);
+        return mayChange(message, serializers) ? copyOf(command) : command;
     }
 
     /** Like {@link #ofCommand}, for each step of a transaction. */
@@ -57,9 +51,7 @@ public final class LocalCopies {
         List<InPart> copied = null;
         for (int i = 0; i < steps.size(); i++) {
             Object copy = ofCommand(steps.get(i), messageOf.apply(steps.get(i)));
-            if (copy instanceof CodecException) {
-                return copy;
-            } else if (copy != steps.get(i)) {
+            if (copy != steps.get(i)) {
                 copied = copied == null ? new ArrayList<>(steps) : copied;
                 copied.set(i, (InPart) copy);
             }

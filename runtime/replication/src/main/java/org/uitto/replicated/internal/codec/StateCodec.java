@@ -13,9 +13,9 @@ import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializer;
 import org.uitto.kryo.LargeObjects;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.SerializerBindings;
 import org.uitto.kryo.internal.CanonicalForm;
+import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
 /** Serializes a state of any size as a stream, without the framing of {@link ValueCodec}. Not thread-safe. */
@@ -83,12 +83,12 @@ public final class StateCodec {
      * @throws UncheckedIOException if {@code source} fails
      */
     public Object readChunked(
-            WrittenBy writer, InputStream source, long lengthBytes, ClassShapes writtenAs, Consumer<Omission> omissions)
+            WrittenBy writer, InputStream source, long lengthBytes, ClassShapes writtenAs, ReadMode mode)
             throws CodecException {
         byte[] whole;
         try {
             if (writer.serializerId() == codec.kryoIdentifier()) {
-                return largeObjects.read(writer.manifest(), source, lengthBytes, writtenAs, omissions);
+                return largeObjects.read(writer.manifest(), source, lengthBytes, writtenAs, mode);
             }
             whole = source.readNBytes(Math.toIntExact(lengthBytes));
         } catch (NotSerializableException e) {
@@ -97,7 +97,7 @@ public final class StateCodec {
             throw new UncheckedIOException(e);
         }
         try {
-            return codec.deserialized(writer.serializerId(), writer.manifest(), whole, omissions);
+            return codec.deserialized(writer.serializerId(), writer.manifest(), whole, mode);
         } catch (Throwable e) {
             throw ValueCodec.unreadable(
                     writer.serializerId(), writer.manifest(), ApplicationExceptionPolicy.contain(e));

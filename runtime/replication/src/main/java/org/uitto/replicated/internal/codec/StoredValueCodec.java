@@ -1,10 +1,9 @@
 package org.uitto.replicated.internal.codec;
 
 import com.esotericsoftware.kryo.io.Input;
-import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.uitto.kryo.Omission;
+import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
 /** Serializes application values as the log does: their bytes, followed by the schemas of their classes. */
@@ -14,18 +13,6 @@ public final class StoredValueCodec {
     /** Creates a codec with the serializers of {@code system}. */
     public StoredValueCodec(ActorSystem<?> system) {
         this.codec = new ValueCodec(system);
-    }
-
-    /**
-     * A deserialized value.
-     *
-     * @param skipped the data in its bytes that its class cannot represent
-     */
-    public record Read(Object value, List<Omission> skipped) {
-        /** Copies the list. */
-        public Read {
-            skipped = List.copyOf(skipped);
-        }
     }
 
     /**
@@ -55,12 +42,11 @@ public final class StoredValueCodec {
      *
      * @throws IllegalArgumentException if the current classes cannot read it
      */
-    public Read read(byte[] bytes) {
-        List<Omission> skipped = new ArrayList<>();
+    public Object read(byte[] bytes) {
+
         Input input = new Input(bytes);
         try {
-            Object value = codec.read(input, codec.schemasAfter(input, 1), skipped::add);
-            return new Read(value, skipped);
+            return codec.read(input, codec.schemasAfter(input, 1), ReadMode.PLAIN);
         } catch (CodecException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }

@@ -11,9 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.IntSupplier;
-import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -36,10 +34,9 @@ import org.uitto.kryo.SizeLimit;
 import org.uitto.kryo.UnreadableBytesException;
 import org.uitto.kryo.internal.jackson.JacksonVersionCheck;
 import org.uitto.kryo.internal.release.ClassVersions;
-import org.uitto.kryo.internal.release.MessageListener;
+import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.ProtocolVersion;
-import org.uitto.replicated.RequiresAllFields;
 import org.uitto.replicated.internal.part.Blank;
 import org.uitto.replicated.internal.part.Compound;
 import org.uitto.replicated.internal.part.InPart;
@@ -69,7 +66,6 @@ public final class ValueCodec {
     private final Address address;
     private final IntSupplier protocolVersion;
 
-    private final Consumer<Omission> omissionLogger = this::logOmission;
     private final Set<String> storedFacts = new HashSet<>();
     private ClassShapes appended = ClassShapes.NONE;
     private @Nullable RoundTripCheck replies;
@@ -334,22 +330,13 @@ public final class ValueCodec {
      * {@link CodecException}.
      */
     public List<Object> readCommands(Input input, int count, ClassShapes writtenAs, AskHome home) {
-        return readCommands(input, count, writtenAs, home, UnaryOperator.identity());
-    }
 
-    /**
-     * Also treats a command as unreadable if it violates {@link RequiresAllFields}.
-     *
-     * @param messageOf returns the application's command without its envelopes
-     */
-    public List<Object> readCommands(
-            Input input, int count, ClassShapes writtenAs, AskHome home, UnaryOperator<Object> messageOf) {
         List<Object> commands = new ArrayList<>(count);
-        CommandFieldCheck check = new CommandFieldCheck(bindings, omissionLogger);
+
         home.enter();
         try {
             for (int i = 0; i < count; i++) {
-                commands.add(readCommand(input, writtenAs, check, messageOf));
+                commands.add(readCommand(input, writtenAs));
             }
         } finally {
             AskHome.leave();
@@ -357,36 +344,15 @@ public final class ValueCodec {
         return commands;
     }
 
-    private Object readCommand(
-            Input input, ClassShapes writtenAs, CommandFieldCheck check, UnaryOperator<Object> messageOf) {
-        if (CompoundFrame.isNext(input)) {
-            try {
-                return CompoundFrame.read(input, () -> readCommand(input, writtenAs, check, messageOf));
-            } catch (CodecException e) {
-                return e;
-            }
-        }
-        check.reset();
-        int start = input.position();
-        Object command = readOrFailure(input, writtenAs, check);
-        String refusal = messageOf.apply(command) instanceof RequiresAllFields strict
-                ? hasOtherSerializer(input, start) ? CommandFieldCheck.missingSchema(strict) : check.refusalOf(strict)
-                : null;
-        return refusal == null ? command : new CodecException(refusal);
-    }
-
-    /** The command of a single actor follows its binding even if it has a Kryo id. */
-    private boolean hasOtherSerializer(Input input, int start) {
-        int serializerId = new Input(input.getBuffer(), start, Integer.BYTES).readInt();
-        return serializerId != kryo.identifier() && serializerId != PartFrame.SERIALIZER_ID;
-    }
-
     /** A command keeps its part, whose replica may lack its classes only because it does not run that part. */
-    private Object readOrFailure(Input input, ClassShapes writtenAs, Consumer<Omission> omissions) {
+    private Object readCommand(Input input, ClassShapes writtenAs) {
         try {
+            if (CompoundFrame.isNext(input)) {
+                return CompoundFrame.read(input, () -> readCommand(input, writtenAs));
+            }
             return PartFrame.isNext(input)
-                    ? new InPart(PartFrame.enter(input).part(), readOrFailure(input, writtenAs, omissions))
-                    : read(input, writtenAs, omissions);
+                    ? new InPart(PartFrame.enter(input).part(), readCommand(input, writtenAs))
+                    : read(input, writtenAs, ReadMode.MESSAGE);
         } catch (CodecException e) {
             return e;
         }
@@ -394,15 +360,15 @@ public final class ValueCodec {
 
     /** Reads the single value that {@link #write} has written to {@code bytes}. */
     public Object readSingle(ByteString bytes) throws CodecException {
-        return readSingle(bytes, omissionLogger);
+        return readSingle(bytes, ReadMode.PLAIN);
     }
 
     /** Like {@link #readSingle(ByteString)}, for a reply that another release may have written. */
     public Object readReply(ByteString bytes) throws CodecException {
-        return readSingle(bytes, (MessageListener<Omission>) this::logOmission);
+        return readSingle(bytes, ReadMode.MESSAGE);
     }
 
-    private Object readSingle(ByteString bytes, Consumer<Omission> omissions) throws CodecException {
+    private Object readSingle(ByteString bytes, ReadMode mode) throws CodecException {
         Input input = new Input(bytes.toArrayUnsafe());
         ClassShapes writtenAs = schemasAfter(input, 1);
         try {
@@ -410,7 +376,7 @@ public final class ValueCodec {
         } catch (UnreadableBytesException e) {
             throw new CodecException("A stored value cannot be read: " + e.getMessage(), e);
         }
-        return read(input, writtenAs, omissions);
+        return read(input, writtenAs, mode);
     }
 
     /** Returns {@code bytes}, a single value from {@link #write}, with {@code more} added to its schemas. */
@@ -474,11 +440,6 @@ public final class ValueCodec {
         return storedFacts.contains(fact);
     }
 
-    /** Logs skipped data, once for each omission. */
-    public void logOmission(Omission omission) {
-        KryoCodec.get(system).logOmission(omission);
-    }
-
     /** Returns whether this node's classes can now represent data that was skipped earlier. */
     public boolean canRepresent(Omission omission) {
         return kryo.hasPlaceFor(omission);
@@ -492,21 +453,21 @@ public final class ValueCodec {
 
     /** Reads the next value, whose schemas are unknown. After a failure, the following value can still be read. */
     public Object read(Input input) throws CodecException {
-        return read(input, ClassShapes.NONE, _ -> {});
+        return read(input, ClassShapes.NONE, ReadMode.PLAIN);
     }
 
     /**
      * Reads the next value. After a failure, the following value can still be read.
      *
      * @param writtenAs the schemas of its classes; none if they are unknown
-     * @param omissions receives the data that this node's classes cannot represent
+     *
      */
-    public Object read(Input input, ClassShapes writtenAs, Consumer<Omission> omissions) throws CodecException {
+    public Object read(Input input, ClassShapes writtenAs, ReadMode mode) throws CodecException {
         if (PartFrame.isNext(input)) {
             PartFrame frame = PartFrame.enter(input);
-            return frame.isEmpty() ? Blank.INSTANCE : new InPart(frame.part(), read(input, writtenAs, omissions));
+            return frame.isEmpty() ? Blank.INSTANCE : new InPart(frame.part(), read(input, writtenAs, mode));
         } else if (CompoundFrame.isNext(input)) {
-            return CompoundFrame.read(input, () -> read(input, writtenAs, omissions));
+            return CompoundFrame.read(input, () -> read(input, writtenAs, mode));
         }
         int serializerId = input.readInt();
         String manifest = manifests.read(input);
@@ -516,12 +477,12 @@ public final class ValueCodec {
         try {
             return serializerId == kryo.identifier()
                     ? kryo.fromBinary(
-                            input.getBuffer(), start, length, manifest == null ? "" : manifest, writtenAs, omissions)
+                            input.getBuffer(), start, length, manifest == null ? "" : manifest, writtenAs, mode)
                     : deserialized(
                             serializerId,
                             manifest == null ? "" : manifest,
                             Arrays.copyOfRange(input.getBuffer(), start, start + length),
-                            omissions);
+                            mode);
         } catch (Throwable e) {
             throw unreadable(serializerId, manifest, ApplicationExceptionPolicy.contain(e));
         }
@@ -534,10 +495,10 @@ public final class ValueCodec {
                 e);
     }
 
-    Object deserialized(int serializerId, String manifest, byte[] bytes, Consumer<Omission> omissions)
+    Object deserialized(int serializerId, String manifest, byte[] bytes, ReadMode mode)
             throws UnreadableBytesException {
         Object value = bindings.fromBinary(serializerId, manifest, bytes);
-        bindings.checkRead(value, serializerId, manifest, bytes, omissions);
+        bindings.checkRead(value, serializerId, manifest, bytes, mode);
         return errors.restore(value, bytes);
     }
 }

@@ -4,7 +4,6 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.List;
 import org.uitto.kryo.ClassShapes;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
@@ -25,7 +24,7 @@ public record ValueVersions(ValueCodec codec) {
     /** Reads the next value, and returns the classes of which it holds another version, or what this node lacks to read it. */
     public List<String> otherVersions(Input input, ClassShapes writtenAs) throws CodecException {
         int end = codec.positionAfter(input, 1);
-        VersionDifferences<Omission> differences = VersionDifferences.comparingValues();
+        VersionDifferences differences = VersionDifferences.comparingValues();
         try {
             codec.read(input, writtenAs, differences);
         } catch (CodecException e) {

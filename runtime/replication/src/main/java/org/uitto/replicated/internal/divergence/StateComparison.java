@@ -70,7 +70,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
     private final Runnable requestStatus;
     private final StateRepair repair;
     private final ViewComparison views;
-    private final Consumer<StateComparisonMessage.ReleaseReport> releases;
+    private final Consumer<StateComparisonMessage.ReleaseMessage> releases;
     private final ComparisonBudget budget;
     private final CommittedState<?, ?> applied;
     private final ActorContext<ReplicaInput> context;
@@ -114,7 +114,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
             ConsistencyCheckSetup check,
             Runnable requestStatus,
             StateRepair repair,
-            Consumer<StateComparisonMessage.ReleaseReport> releases,
+            Consumer<StateComparisonMessage.ReleaseMessage> releases,
             CommittedState<?, ?> applied,
             ActorContext<ReplicaInput> context) {
         this.self = new Participant(self, check.contact());
@@ -489,8 +489,8 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
     }
 
     @Override
-    public void onReleaseReport(StateComparisonMessage.ReleaseReport report) {
-        releases.accept(report);
+    public void onReleaseMessage(StateComparisonMessage.ReleaseMessage message) {
+        releases.accept(message);
     }
 
     @Override

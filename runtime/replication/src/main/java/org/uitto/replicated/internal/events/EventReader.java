@@ -3,11 +3,10 @@ package org.uitto.replicated.internal.events;
 import com.esotericsoftware.kryo.io.Input;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.history.EventPage;
 import org.uitto.kryo.ClassShapes;
-import org.uitto.kryo.Omission;
+import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
@@ -16,6 +15,22 @@ import org.uitto.replicated.internal.part.Blank;
 
 /** Deserializes the application's events from event pages. Not thread-safe. */
 public final class EventReader {
+    /** Refuses events as a rebuild does. */
+    public static final VersionListener CHECKING = new VersionListener() {
+        @Override
+        public void onOtherVersion(String className, boolean isNewer) {}
+
+        @Override
+        public boolean mayBeUnconverted() {
+            return true;
+        }
+
+        @Override
+        public boolean usesImportedVersions() {
+            return true;
+        }
+    };
+
     private final ValueCodec codec;
     private final EntityAddressing entities;
 
@@ -55,41 +70,18 @@ public final class EventReader {
      * @throws IllegalStateException if an event cannot be deserialized with this system's classes
      */
     public List<Persisted> read(EventPage page, long firstIndex) {
-        return read(page, firstIndex, checking(codec::logOmission));
+        return read(page, firstIndex, CHECKING);
     }
 
-    /** Returns a listener with which events are refused as in a rebuild, and which passes the skipped fields to {@code omissions}. */
-    public static VersionListener<Omission> checking(Consumer<Omission> omissions) {
-        return new VersionListener<>() {
-            @Override
-            public void accept(Omission omission) {
-                omissions.accept(omission);
-            }
-
-            @Override
-            public void onOtherVersion(String className, boolean isNewer) {}
-
-            @Override
-            public boolean mayBeUnconverted() {
-                return true;
-            }
-
-            @Override
-            public boolean usesImportedVersions() {
-                return true;
-            }
-        };
-    }
-
-    /** Like {@link #read(EventPage, long)}. If {@code omissions} is a {@code VersionListener}, an event whose migration was removed is unreadable. */
-    public List<Persisted> read(EventPage page, long firstIndex, Consumer<Omission> omissions) {
+    /** Like {@link #read(EventPage, long)}. If {@code mode} is a {@code VersionListener}, an event whose migration was removed is unreadable. */
+    public List<Persisted> read(EventPage page, long firstIndex, ReadMode mode) {
         List<Persisted> found = new ArrayList<>();
         long[] nextIndex = {firstIndex};
         try {
             EventPageCodec.read(page, codec, (index, timeMillis, input, end, schemas) -> {
                 if (index >= nextIndex[0]) { // Pages may overlap.
                     nextIndex[0] = index + 1;
-                    found.add(new Persisted(index, timeMillis, events(input, end, schemas, omissions)));
+                    found.add(new Persisted(index, timeMillis, events(input, end, schemas, mode)));
                 }
             });
         } catch (CodecException e) {
@@ -101,13 +93,12 @@ public final class EventReader {
         return found;
     }
 
-    private List<Object> events(Input input, int end, ClassShapes schemas, Consumer<Omission> omissions)
-            throws CodecException {
+    private List<Object> events(Input input, int end, ClassShapes schemas, ReadMode mode) throws CodecException {
         List<Object> events = new ArrayList<>(1);
         while (input.position() < end) {
             int start = input.position();
             try {
-                events.add(codec.read(input, schemas, omissions));
+                events.add(codec.read(input, schemas, mode));
             } catch (CodecException e) {
                 events.add(codec.readKryoValue(
                                 input, start, (manifest, event) -> entities.placeholder(manifest, event, schemas))

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.history.EventPage;
 import org.uitto.kryo.ClassShapes;
+import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.replicated.internal.codec.PartFrame;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
@@ -78,6 +79,6 @@ public final class OfflinePurge {
             return placeholder;
         }
         events.setPosition(start);
-        return Optional.of(codec.read(events, schemas, _ -> {}));
+        return Optional.of(codec.read(events, schemas, ReadMode.PLAIN));
     }
 }

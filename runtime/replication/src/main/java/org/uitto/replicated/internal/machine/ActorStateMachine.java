@@ -4,19 +4,16 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.LineageAware;
 import org.uitto.replicated.MemoryLimitAware;
 import org.uitto.replicated.PersistentBehavior;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.replicated.RequiresAllFields;
 import org.uitto.replicated.internal.behavior.AppliedEvent;
 import org.uitto.replicated.internal.behavior.DeterminismCheck;
 import org.uitto.replicated.internal.behavior.HandlerRunner;
 import org.uitto.replicated.internal.behavior.Life;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
-import org.uitto.replicated.internal.codec.OverwriteCheck;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.memory.GrowthCheck;
@@ -25,7 +22,6 @@ import org.uitto.replicated.internal.memory.GrowthCheck;
 final class ActorStateMachine<Command, Event, State> implements StateMachine<Command, Event, State> {
 
     private final ActorSystem<?> system;
-    private final StateMachineContext context;
     private final MutableStateCopier guard;
     private final ReplicatedBehavior<Command, Event, State> behavior;
     private final HandlerRunner<Command, Event, State> runner;
@@ -33,22 +29,18 @@ final class ActorStateMachine<Command, Event, State> implements StateMachine<Com
     private final DeterminismCheck determinism;
     private final GrowthCheck growth;
     private final CodeChecksum code;
-    private final boolean isDurableState;
-    private final OverwriteCheck overwrites;
 
     ActorStateMachine(ReplicatedBehavior<Command, Event, State> own, StateMachineContext context) {
         if (own instanceof MemoryLimitAware aware) {
             aware.useMemoryLimit(context.isMemoryFull());
         }
         this.system = context.system();
-        this.context = context;
-        this.overwrites = new OverwriteCheck(KryoCodec.get(context.system()));
 
         this.guard = MutableStateCopier.exact(system);
         guard.reportTo(context.changes());
         this.behavior = own;
         this.runner = HandlerRunner.ofActor(own, guard, false);
-        this.isDurableState = runner.isDurableState();
+
         State emptyState = runner.emptyState();
         this.roundTrips = new EventAndStateRoundTripCheck(system, false, context.checks(), context.protocolVersion());
         this.determinism = DeterminismCheck.of(context.changes());
@@ -72,28 +64,13 @@ final class ActorStateMachine<Command, Event, State> implements StateMachine<Com
         List<Event> events = decision.events();
         State after = decision.state();
         if (!events.isEmpty()) {
-            if (isDurableState || command instanceof RequiresAllFields) {
-                requireSafeOverwrite(command, events);
-            }
+
             roundTrips.require(events, after);
             decision = decision.withGrowth(() -> growth.growth(state, events, after));
         }
         return behavior instanceof PersistentBehavior && Decisions.actsAfterCommit(decision, command)
                 ? decision.withBarrier(() -> {})
                 : decision;
-    }
-
-    private void requireSafeOverwrite(Command command, List<Event> events) {
-        if (!context.isStateTrusted().getAsBoolean()) {
-            throw context.incompleteState(subject());
-        }
-        overwrites.refusalOfWrite(command, true, events.stream()).ifPresent(refusal -> {
-            throw context.outdatedVersion(subject(), refusal);
-        });
-    }
-
-    private String subject() {
-        return "The state of " + behavior.getClass().getName();
     }
 
     @Override

@@ -16,9 +16,6 @@ public interface Parts<State> {
     /** Returns whether a part runs. The events of any other must stay serialized. */
     boolean isRunning(String part);
 
-    /** Returns whether the events of a part that runs or is starting may replace whole states. */
-    boolean mayLogStates(String part);
-
     List<PartStatus> statuses(State state);
 
     /** Returns the states of the running parts by name. */

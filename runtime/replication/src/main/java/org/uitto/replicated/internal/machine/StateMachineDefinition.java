@@ -54,14 +54,9 @@ public record StateMachineDefinition<Command, Event, State>(
         return !addressing.equals(EntityAddressing.NONE);
     }
 
-    /** Returns whether each event of the application is known to replace a whole state. */
-    public boolean logsStates() {
-        return HandlerRunner.logsStates(behaviorClass);
-    }
-
-    /** Also returns true for entities whose factory has yielded no example. Each of those decides for its own events. */
+    /** Returns whether each event may replace a whole state, as for entities whose factory has yielded no example. Each of those decides for its own events. */
     public boolean mayLogStates() {
-        return logsStates() || Modifier.isAbstract(behaviorClass.getModifiers());
+        return HandlerRunner.logsStates(behaviorClass) || Modifier.isAbstract(behaviorClass.getModifiers());
     }
 
     public boolean inheritsState() {

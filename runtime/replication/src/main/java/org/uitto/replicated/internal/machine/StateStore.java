@@ -10,7 +10,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.uitto.kryo.ClassShapes;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.replicated.ViewStatus;
 import org.uitto.store.internal.StoreException;
@@ -77,22 +76,22 @@ public interface StateStore<State> {
      * @param onDisk the classes of which records on disk are known to have other versions
      * @param isPostponed whether old records are still left unchanged; see {@link #onRolledOut}
      * @param isChecking whether readiness waits for the check of the records
-     * @param hasUnknownData whether a record on disk has a value that the classes have no field for
+     *
      * @param unreadable the failed entities, and the records on disk that would fail theirs
      */
     record Versions(
-            VersionDifferences<Omission> differences,
+            VersionDifferences differences,
             boolean isRewriting,
             Set<String> onDisk,
             boolean isPostponed,
             boolean isChecking,
-            boolean hasUnknownData,
+
             UnreadableValues unreadable) {
         /** For a state machine without a store. */
-        public static final Versions NONE = onHeap(new VersionDifferences<>(), UnreadableValues.NONE);
+        public static final Versions NONE = onHeap(new VersionDifferences(), UnreadableValues.NONE);
 
-        public static Versions onHeap(VersionDifferences<Omission> differences, UnreadableValues unreadable) {
-            return new Versions(differences, false, Set.of(), false, false, false, unreadable);
+        public static Versions onHeap(VersionDifferences differences, UnreadableValues unreadable) {
+            return new Versions(differences, false, Set.of(), false, false, unreadable);
         }
     }
 

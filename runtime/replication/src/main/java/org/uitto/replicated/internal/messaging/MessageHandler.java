@@ -13,14 +13,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.StoredValue;
+import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.log.Lineage;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactories;
 import org.uitto.replicated.EffectFactory;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.replicated.RequiresAllFields;
-import org.uitto.replicated.internal.codec.CommandFieldCheck;
 import org.uitto.replicated.internal.codec.RoundTripCheck;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.effect.Step;
@@ -231,7 +230,7 @@ final class MessageHandler {
 
     private Object decode(Message message) {
         try {
-            return CommandFieldCheck.read(payloads.apply(message.payload()), context.codec);
+            return payloads.apply(message.payload()).value(context.codec, ReadMode.MESSAGE);
         } catch (NotSerializableException e) {
             throw new TemporaryRejectionException(
                     "This node cannot read the message, which waits for a leader that has its classes: "
@@ -312,9 +311,7 @@ final class MessageHandler {
     }
 
     private byte[] encode(Object message) {
-        if (message instanceof RequiresAllFields && context.codec.bindings().delegateFor(message) != null) {
-            throw new IllegalArgumentException(CommandFieldCheck.missingSchema(message));
-        }
+
         try {
             byte[] payload = StoredValue.of(context.codec.rest(message)).toBytes();
             roundTrips.require(message, true);

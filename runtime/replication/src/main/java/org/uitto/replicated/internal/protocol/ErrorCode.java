@@ -7,7 +7,7 @@ import org.uitto.replicated.ReplicationException;
 
 /**
  * The cause of a failure. It only refines a {@link ProxyInput.Failure}, which alone says whether the command can take
- * effect, so a client may ignore a code that it does not know. The numbers are sent and stored, and are never reused.
+ * effect, so a client may ignore a code that it does not know. The numbers are sent and stored, and are never reused: 77 and 78 are taken.
  */
 public enum ErrorCode {
     /** The failure has no code. */
@@ -57,10 +57,7 @@ public enum ErrorCode {
     STASH_FULL(75),
     /** The entity has stopped, or was deleted, while the command was stashed. */
     STASH_DROPPED(76),
-    /** The leader lacks a part of the state that the command would replace. */
-    INCOMPLETE_STATE(77),
-    /** The command would overwrite values of a higher {@code @SchemaVersion}. */
-    OUTDATED_VERSION(78),
+
     /** The read token is not from the current history of the log. */
     FOREIGN_TOKEN(79),
     /** The proxy's session has ended while the command was in flight. */
@@ -71,6 +68,9 @@ public enum ErrorCode {
     STEP_STASHED(82),
     /** A write of a transaction follows one to the same entity that must be committed first. */
     STEP_AFTER_BARRIER(83),
+
+    /** The replica's release cannot read the stored state or events of the entity. */
+    UNREADABLE_ENTITY(90),
 
     /** The replica does not run this part of its shared log at present. Another may serve the read. */
     PART_UNAVAILABLE(40),

@@ -228,12 +228,6 @@ public sealed interface ReplicaInput extends NoSerializationVerificationNeeded, 
     /** Makes this replica take a snapshot now, even if none is due. */
     record TakeSnapshot(ActorRef<SnapshotOutcome> replyTo) implements ReplicaInput {}
 
-    /**
-     * Retries the leadership transfer of a leader of {@code term} whose classes are outdated. The replica sends it to
-     * itself.
-     */
-    record RetryOutdatedTransfer(long term) implements ReplicaInput {}
-
     /** Stops this replica and keeps its data. Local only. */
     record StopReplica() implements ReplicaInput {}
 

@@ -21,7 +21,7 @@ public sealed interface StateComparisonMessage {
 
         void onViewReport(ViewReport message);
 
-        void onReleaseReport(ReleaseReport message);
+        void onReleaseMessage(ReleaseMessage message);
 
         void onChecksumComputed(ChecksumComputed message);
 
@@ -95,18 +95,45 @@ public sealed interface StateComparisonMessage {
         }
     }
 
-    /**
-     * Names the release of the application that a member runs. Needs protocol version 6.
-     *
-     * @param unreadableCount the stored values that it cannot read; {@link Long#MAX_VALUE} if that is unknown, or it serves nothing
-     */
-    record ReleaseReport(Participant from, long release, long unreadableCount, StateOffer state, boolean wantsReply)
-            implements Remote {
+    /** A message about the releases of the application that the members run. */
+    sealed interface ReleaseMessage extends Remote {
+        Participant from();
+
+        /** Identifies the sender's release. */
+        long release();
+
         @Override
-        public void dispatch(ComparisonHandler comparison, RepairHandler repair, SnapshotHandler snapshots) {
-            comparison.onReleaseReport(this);
+        default void dispatch(ComparisonHandler comparison, RepairHandler repair, SnapshotHandler snapshots) {
+            comparison.onReleaseMessage(this);
         }
     }
+
+    /**
+     * Names the release that a member runs.
+     *
+     * @param rank how much it could not serve as the leader; {@link Long#MAX_VALUE} if that is not known yet
+     */
+    record ReleaseReport(Participant from, long release, long rank, StateOffer state, boolean wantsReply)
+            implements ReleaseMessage {}
+
+    /**
+     * Asks a voter whether its release can read values with some uses. Needs protocol version 9.
+     *
+     * @param number identifies the question among those of its sender
+     * @param index the index that the leader has applied
+     */
+    record UseQuery(Participant from, long release, long number, long index, List<ByteString> uses)
+            implements ReleaseMessage {}
+
+    /**
+     * The reply to a {@link UseQuery}.
+     *
+     * @param objection why the voter cannot read such values; empty if it can
+     * @param rank as in a {@link ReleaseReport}; also unknown while the voter is behind the index of the question
+     * @param hasYielded whether the voter has given up its own leadership for an objection of the leader's release
+     */
+    record UseReply(Participant from, long release, long number, String objection, long rank, boolean hasYielded)
+            implements ReleaseMessage {}
 
     /** The result of a comparison for one participant. */
     enum Verdict {

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.internal.release.FieldRemovals;
-import org.uitto.kryo.internal.release.HighestVersions;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.ReleaseStatus;
@@ -17,7 +16,6 @@ import org.uitto.replicated.internal.machine.UnreadableValues;
 final class CompatibilityCheck {
     private final ReleaseChecks<?> checks;
     private boolean hasLogged;
-    private boolean hasRejectedWrite;
     private boolean knowsProtocolVersion;
     private UnreadableValues causeOfHalt = UnreadableValues.NONE;
 
@@ -48,10 +46,6 @@ final class CompatibilityCheck {
         causeOfHalt = new UnreadableValues(1, List.of());
     }
 
-    void onRejectedWrite() {
-        hasRejectedWrite = true;
-    }
-
     UnreadableValues unreadable() {
         return checks.applied
                 .storeVersions()
@@ -67,39 +61,14 @@ final class CompatibilityCheck {
 
     private UnreadableValues restrictions() {
         List<String> migrations = checks.versions.skippedMigrations();
-        UnreadableValues all = checks.constraints()
-                .unenforceable()
-                .plus(new UnreadableValues(migrations.size(), migrations))
-                .plus(outdatedClasses());
-        return checks.definition.logsStates() && skipsData() && !servesNothing()
-                ? all.plus("The release lacks "
-                        + (checks.applied.skipped().isEmpty() ? "a stored field" : checks.applied.skipped())
-                        + ", so it rejects updates. Restore the field, or give up its values with @Removed.")
-                : all;
-    }
-
-    /** The versions are known for the whole process, so only those count that this state machine has met. */
-    private UnreadableValues outdatedClasses() {
-        KryoCodec kryo = KryoCodec.get(checks.setup.actor().getSystem());
-        HighestVersions highest = kryo.versions().highest();
-        List<String> errors = highest.outdated().stream()
-                .filter(id -> hasRejectedWrite
-                        || (checks.definition.logsStates() && checks.versions.hasReadOtherVersion(kryo.nameOf(id))))
-                .map(id -> "The release rejects updates, because it " + highest.describe(id, highest.ownVersionOf(id)))
-                .toList();
-        return new UnreadableValues(errors.size(), errors);
-    }
-
-    private boolean skipsData() {
-        return checks.applied.storeVersions().hasUnknownData()
-                || !checks.applied.skipped().isEmpty();
+        return checks.constraints().unenforceable().plus(new UnreadableValues(migrations.size(), migrations));
     }
 
     private boolean isChecking() {
         return checks.applied.storeVersions().isChecking() || checks.versions.isCheckingCommands();
     }
 
-    private boolean servesNothing() {
+    boolean servesNothing() {
         return checks.host.isHalted() || checks.applied.skipped().isBehind();
     }
 
@@ -110,6 +79,15 @@ final class CompatibilityCheck {
                 && checks.countParts(PartStatus.State.STARTING) == 0
                 && !servesNothing()
                 && !checks.host.hasStateError();
+    }
+
+    /** Returns whether it cannot read values, and another release has written some of its data. */
+    boolean hasForeignValues() {
+        return checks.applied.skipped().isStateless()
+                || (checks.applied.storeVersions().unreadable().count() > 0
+                        && !KryoCodec.get(checks.setup.actor().getSystem())
+                                .incompatibilities(checks.applied.storedSchemas())
+                                .isEmpty());
     }
 
     /** Logs the incompatibilities once, when the replica has replayed its log or has halted. */
@@ -160,7 +138,7 @@ final class CompatibilityCheck {
                         || checks.versions.isCheckingCommandsFirst()
                         || checks.constraints().isChecking(),
                 unserved().count(),
-                skipsData(),
+                checks.applied.skipped().isBehind(),
                 Stream.concat(incompatibilities().stream(), restrictions().errors().stream())
                         .distinct()
                         .toList());

@@ -3,7 +3,6 @@ package org.uitto.replicated.internal.release;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,9 +55,6 @@ final class OldVersionTracker implements VersionObserver {
     /** For each class, the lowest index of a snapshot that has no old state of it. */
     private final Map<String, Long> replacedAtIndex = new HashMap<>();
 
-    /** The classes of which the replica has read another version since it started. */
-    private final Set<String> otherVersions = new HashSet<>();
-
     private @Nullable StoredValueCheck running;
     private @Nullable StoredValueCheck finished;
     private long restoredIndex;
@@ -100,19 +96,19 @@ final class OldVersionTracker implements VersionObserver {
         hasAppliedOtherEvents = true;
         events.add(className, index);
         applied.classes().add(className);
-        otherVersions.add(className);
     }
 
     @Override
     public void onOtherStateVersion(String className, boolean isNewer) {
         hasNewerData |= isNewer; // A snapshot of this node might lack data.
         applied.classes().add(className);
-        otherVersions.add(className);
+
         replacedAtIndex.put(className, Math.max(applied.index(), Math.max(restoredIndex, snapshots.latestIndex()) + 1));
     }
 
     @Override
     public void onRestoring(long index) {
+        checks.rollout.onRestoring();
         events.onRestored(index);
         restoredIndex = index;
         hasStartedSnapshot = false;
@@ -148,6 +144,7 @@ final class OldVersionTracker implements VersionObserver {
                 || applied.origin() != 0
                 || namesOtherRemovals
                 || hasUnreadable
+                || applied.skipped().isStateless()
                 || mayOpenStoreLater()) {
             checks.rollout.start();
         }
@@ -218,11 +215,6 @@ final class OldVersionTracker implements VersionObserver {
         return skippedMigrations;
     }
 
-    boolean hasReadOtherVersion(String className) {
-        return otherVersions.contains(className)
-                || applied.storeVersions().onDisk().contains(className);
-    }
-
     /** Returns the stashed commands and messages that the latest check could not read. */
     UnreadableValues unreadableCommands() {
         return unreadableCommands;
@@ -261,7 +253,7 @@ final class OldVersionTracker implements VersionObserver {
                         && !applied.isDiscarded()
                         && applied.index() >= applied.replayEnd()
                         && applied.index() > 0
-                        && applied.skipped().isEmpty()
+                        && !applied.skipped().isBehind()
                         && checks.failedEntityCount() == 0
                         && checks.countParts(PartStatus.State.STARTING) + checks.countParts(PartStatus.State.FAILED)
                                 == 0,
@@ -316,11 +308,11 @@ final class OldVersionTracker implements VersionObserver {
             restMillis = Math.max(restMillis, budgetPauseMillisAfter(check));
             isResting = restMillis > 0;
             if (isResting) {
-                after(Duration.ofMillis(restMillis), () -> isResting = false);
+                checks.after(Duration.ofMillis(restMillis), () -> isResting = false);
             }
         } else {
             restMillis += REST_MILLIS_PER_STEP;
-            after(STEP_PAUSE, () -> step(check));
+            checks.after(STEP_PAUSE, () -> step(check));
         }
     }
 
@@ -356,11 +348,7 @@ final class OldVersionTracker implements VersionObserver {
         }
         isReadingEvents = !events.isComplete() && events.nextIndex() > index;
         if (isReadingEvents) {
-            after(STEP_PAUSE, this::readEvents);
+            checks.after(STEP_PAUSE, this::readEvents);
         }
-    }
-
-    private void after(Duration delay, Runnable task) {
-        context.scheduleOnce(delay, context.getSelf(), new ReplicaInput.RunTask(task));
     }
 }

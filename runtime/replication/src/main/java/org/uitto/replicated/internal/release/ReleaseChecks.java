@@ -1,9 +1,11 @@
 package org.uitto.replicated.internal.release;
 
+import java.time.Duration;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.OldVersions;
 import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.ReleaseStatus;
@@ -12,7 +14,10 @@ import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.Participant;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.ReleaseMessage;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.ReleaseReport;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.UseQuery;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.UseReply;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.internal.AgreedProtocolVersion;
 
@@ -29,16 +34,22 @@ public final class ReleaseChecks<State> {
             SnapshotControl snapshots,
             ReleaseHost host) {}
 
+    /** The rank of a replica that is still reading or checking its data. */
+    static final long UNKNOWN_RANK = Long.MAX_VALUE;
+
+    private static final long SERVES_NOTHING = UNKNOWN_RANK - 1;
+
     final Setup setup;
     final ReleaseHost host;
     final StateMachineDefinition<?, ?, State> definition;
     final StateMachine<?, ?, State> machine;
     final AppliedState<State> applied;
+    final PeerReleases peers = new PeerReleases(this);
     final ReleaseHandover handover = new ReleaseHandover(this);
     final RolloutTracker rollout = new RolloutTracker(this);
     final CompatibilityCheck compatibility = new CompatibilityCheck(this);
     final OldVersionTracker versions;
-    private final OldVersionLeaderStepDown outdatedLeader;
+    private final FirstUseGate gate;
 
     public ReleaseChecks(
             Setup setup,
@@ -51,8 +62,9 @@ public final class ReleaseChecks<State> {
         this.machine = machine;
         this.applied = applied;
         this.versions = new OldVersionTracker(this);
-        this.outdatedLeader = new OldVersionLeaderStepDown(setup.self().node(), applied, host, setup.actor());
+        this.gate = new FirstUseGate(this);
         applied.observeVersions(versions);
+        setup.version().whenAtLeast(ProtocolVersion.NINTH, () -> execute(peers::startRound));
     }
 
     /** Must precede the reading of the group's data, whose rules depend on the protocol version. */
@@ -72,11 +84,18 @@ public final class ReleaseChecks<State> {
     }
 
     /**
-     * Returns how much a leader with this release could not serve. A suspended part counts here, but keeps no node from
-     * being ready.
+     * Returns how much a leader with this release could not serve: unreadable values, unique constraints that it cannot enforce, and suspended
+     * parts. This one number decides which release leads.
      */
-    long unservedCount() {
-        return compatibility.unserved().count() + countParts(PartStatus.State.SUSPENDED);
+    long rank() {
+        return compatibility.servesNothing()
+                ? SERVES_NOTHING
+                : compatibility.unserved().count() + countParts(PartStatus.State.SUSPENDED);
+    }
+
+    /** Returns the {@link #rank} for a peer, which must not rely on one that may still rise. */
+    long reportedRank() {
+        return compatibility.servesNothing() || compatibility.isConclusive() ? rank() : UNKNOWN_RANK;
     }
 
     long countParts(PartStatus.State state) {
@@ -85,43 +104,81 @@ public final class ReleaseChecks<State> {
                 .count();
     }
 
-    /** Called when this node starts to lead. */
+    /** Called when this node is elected, even if it cannot serve. */
     public void onElected() {
+        gate.reset();
+        peers.startRound();
         rollout.startRound();
-        handover.startRound();
+        handover.onElected();
+    }
+
+    public void onLeadershipLost() {
+        gate.reset();
+        handover.onLeadershipLost();
+    }
+
+    /** Called when this node learns of another leader, or of none. */
+    public void onLeaderChanged() {
+        if (!peers.isInformed()) {
+            peers.startRound();
+        }
+    }
+
+    /** Called on a leader when a member has started, possibly with another release. */
+    public void onPeerStarted() {
+        peers.startRound();
+    }
+
+    /** Returns whether a leader's commands wait, because it cannot tell yet whether the voters run its release, or serve more. */
+    public boolean holdsCommands() {
+        return !peers.isInformed() || holdsReads();
+    }
+
+    public boolean holdsReads() {
+        return handover.holdsRequests();
+    }
+
+    public WriteGate writeGate() {
+        return gate;
     }
 
     /** Called on a leader that has applied the entries of earlier terms. */
     public void onLeaderCaughtUp() {
-        handover.startRound();
-    }
-
-    /**
-     * Called when this node is elected although it has skipped events, and at each
-     * {@link ReplicaInput.RetryOutdatedTransfer}.
-     */
-    public void onElectedWhileBehind(long term) {
-        outdatedLeader.onLeading(term);
+        handover.onElected();
     }
 
     /** Called after a write was rejected because this release cannot make it safely. */
     public void onRejectedWrite() {
-        outdatedLeader.onRejectedWrite();
-        compatibility.onRejectedWrite();
+
         handover.startRoundUnlessRunning();
     }
 
     public void onRaftStatus(GroupStatus status) {
+        peers.onRaftStatus(status);
+        gate.onRaftStatus(status);
+        handover.onRaftStatus(status);
         rollout.onRaftStatus(status);
     }
 
-    /** Precedes {@link #onRaftStatus} on a leader. */
-    public void onRaftStatusOfLeader(GroupStatus status) {
-        handover.onRaftStatus(status);
+    public void onMessage(ReleaseMessage message) {
+        peers.withOwn(own -> {
+            if (peers.record(message, own) && message.release() != own) {
+                gate.onReleaseChanged();
+            }
+            switch (message) {
+                case ReleaseReport report -> onReport(report, own);
+                case UseQuery query -> gate.onQuery(query, own);
+                case UseReply reply -> gate.onReply(reply);
+            }
+        });
     }
 
-    public void onReport(ReleaseReport report) {
-        rollout.onReport(report);
+    private void onReport(ReleaseReport report, long own) {
+        if (report.wantsReply()) {
+            peers.report(report.from().contact(), own, false);
+        }
+        handover.onReport(report, report.release() != own);
+        rollout.onReport(report, report.release() != own);
     }
 
     /** Records that the replica is going to halt, because its code cannot apply an entry or restore a snapshot. */
@@ -139,7 +196,11 @@ public final class ReleaseChecks<State> {
 
     /** Returns the error to report to the operator if this node has skipped events. */
     public Optional<String> error() {
-        return outdatedLeader.error();
+        return applied.skipped().isBehind()
+                ? Optional.of("Its classes cannot represent " + applied.skipped()
+                        + ", which another release of the application has written. It will not lead or serve requests until it runs"
+                        + " a release that can read that.")
+                : Optional.empty();
     }
 
     /** See {@link OldVersionTracker#status}. */
@@ -162,5 +223,10 @@ public final class ReleaseChecks<State> {
     /** Runs {@code task} on the replica's thread. Thread-safe. */
     void execute(Runnable task) {
         setup.actor().getSelf().tell(new ReplicaInput.RunTask(task));
+    }
+
+    /** Runs {@code task} on the replica's thread, after {@code delay}. */
+    void after(Duration delay, Runnable task) {
+        setup.actor().scheduleOnce(delay, setup.actor().getSelf(), new ReplicaInput.RunTask(task));
     }
 }

@@ -1,19 +1,28 @@
 package org.uitto.replicated.internal.release;
 
 import java.time.Duration;
-import java.util.Optional;
+import java.util.HashSet;
 import java.util.Set;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.PartStatus;
-import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.ReleaseReport;
 import org.uitto.role.GroupStatus;
 
-/** Transfers the leadership from a release that cannot serve all data, or enforce all unique constraints, to one that can. Not thread-safe. */
+/** Transfers the leadership to a voter with a lower {@linkplain ReleaseChecks#rank rank}. Not thread-safe. */
 final class ReleaseHandover {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
+    /** How long the requests of a new leader wait for the rank of a voter that does not reply. */
+    private static final Duration MAX_HOLD = Duration.ofSeconds(1);
+
     private final ReleaseChecks<?> checks;
+
+    /** The members with another release whose rank a new leader awaits, because they may serve what it would reject. */
+    private Set<NodeId> awaited = new HashSet<>();
+
+    /** The voters, while this node leads and has not started a transfer. */
     private Set<NodeId> candidates = Set.of();
+
     private boolean isRoundDue;
     private boolean isScheduled;
 
@@ -23,8 +32,7 @@ final class ReleaseHandover {
 
     /** Asks the voters if that is needed, and repeats it while this node leads. */
     void startRound() {
-        candidates = Set.of();
-        isRoundDue = checks.unservedCount() > 0;
+        isRoundDue = checks.rank() > 0;
         if (isRoundDue) {
             checks.host.requestRaftStatus();
         }
@@ -36,32 +44,56 @@ final class ReleaseHandover {
         }
     }
 
-    /** Called only on a leader. */
+    /** Starts a round, and holds the requests until it has shown whether this node goes on leading. */
+    void onElected() {
+        Set<NodeId> others = new HashSet<>(checks.rank() > 0 ? checks.peers.withOtherRelease() : Set.of());
+        awaited = others;
+        if (!others.isEmpty()) {
+            checks.after(MAX_HOLD, others::clear);
+        }
+        startRound();
+    }
+
+    boolean holdsRequests() {
+        return !awaited.isEmpty();
+    }
+
+    void onLeadershipLost() {
+        awaited.clear();
+        candidates = Set.of();
+    }
+
     void onRaftStatus(GroupStatus status) {
-        if (!isRoundDue) {
-            return;
+        boolean leads = status.role() == GroupStatus.Role.LEADER;
+        candidates = leads ? Set.copyOf(status.configuration().voters()) : Set.of();
+        if (leads && isRoundDue) {
+            status.configuration().peersOf(status.node()).forEach(checks.peers::requestReport);
+            if (!isScheduled) {
+                isScheduled = true;
+                checks.after(INTERVAL, () -> {
+                    isScheduled = false;
+                    startRound();
+                });
+            }
         }
         isRoundDue = false;
-        candidates = Set.copyOf(status.configuration().voters());
-        status.configuration().peersOf(status.node()).forEach(checks.rollout::requestReport);
-        if (!isScheduled) {
-            isScheduled = true;
-            checks.setup.actor().scheduleOnce(INTERVAL, checks.setup.actor().getSelf(), new ReplicaInput.RunTask(() -> {
-                isScheduled = false;
-                startRound();
-            }));
+    }
+
+    void onReport(ReleaseReport report, boolean hasOtherRelease) {
+        if (candidates.contains(report.from().node())
+                && report.rank() < checks.rank()
+                && (hasOtherRelease || isFaultOfThisNode())) {
+            candidates = Set.of();
+            checks.host.transferLeadership(report.from().node());
+        } else if (!candidates.isEmpty()) {
+            awaited.remove(report.from().node());
         }
     }
 
-    /** A peer with the same release may only have fewer failures because it has not found them yet. */
-    void onReport(NodeId peer, long unservedCount, boolean hasOtherRelease) {
-        if (candidates.contains(peer)
-                && (hasOtherRelease
-                        || checks.countParts(PartStatus.State.SUSPENDED) > 0
-                        || checks.constraints().unenforceable().count() > 0)
-                && unservedCount < checks.unservedCount()) {
-            candidates = Set.of();
-            checks.host.transferLeadership(Optional.of(peer));
-        }
+    /** Otherwise a peer with the same release may only have fewer failures because it has not found them yet. */
+    private boolean isFaultOfThisNode() {
+        return checks.countParts(PartStatus.State.SUSPENDED) > 0
+                || checks.constraints().unenforceable().count() > 0
+                || checks.applied.skipped().isBehind();
     }
 }

@@ -2,25 +2,27 @@ package org.uitto.replicated.internal.release;
 
 import java.util.Optional;
 import org.uitto.log.NodeId;
-import org.uitto.replicated.internal.protocol.StateComparisonMessage.ReleaseReport;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.ReleaseMessage;
 
 /** The services that a replica provides to its {@link ReleaseChecks}. Called on the replica's thread. */
 public interface ReleaseHost {
     /** Requests Raft's status, which arrives at {@link ReleaseChecks#onRaftStatus}. */
     void requestRaftStatus();
 
-    /** Transfers the leadership to {@code target}, or to any voter if that is empty. */
-    void transferLeadership(Optional<NodeId> target);
+    void transferLeadership(NodeId target);
 
     Optional<String> contactOf(NodeId member);
 
-    /** Sends a report at most once. It arrives at the peer's {@link ReleaseChecks#onReport}. */
-    void send(String contact, ReleaseReport report);
+    /** Sends a message at most once. It arrives at the peer's {@link ReleaseChecks#onMessage}. */
+    void send(String contact, ReleaseMessage message);
 
     /** Replaces the state with a peer's snapshot that has at least this index. */
     void copyState(String contact, long minIndex);
 
     boolean isHalted();
+
+    /** Returns whether the replica votes without keeping a state. */
+    boolean isStateless();
 
     /** Returns whether the store is opening a snapshot. */
     boolean isOpening();

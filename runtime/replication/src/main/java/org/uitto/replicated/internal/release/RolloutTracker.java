@@ -4,40 +4,34 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.LongConsumer;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.Backoff;
 import org.uitto.kryo.KryoCodec;
-import org.uitto.kryo.SerializerBindings;
 import org.uitto.log.Configuration;
 import org.uitto.log.NodeId;
+import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.internal.machine.StateStore;
-import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.ReleaseReport;
 import org.uitto.replicated.internal.protocol.StateOffer;
 import org.uitto.role.GroupStatus;
 
 /**
  * Finds out whether all members of the group run this node's release of the application; see {@code docs/internals/mechanisms/releases.md}.
- * It asks them only once something depends on that. After the rollback of a migration, it also copies the state with the lowest origin. Not thread-safe.
+ * It asks them only once something depends on that. After a rollback, it also copies the state of a peer that
+ * has a lower origin, or that lacks the values which only this node has stored. Not thread-safe.
  */
 final class RolloutTracker {
     private static final Backoff BACKOFF = Backoff.between(Duration.ofMillis(500), Duration.ofSeconds(30));
     private static final Duration COPY_INTERVAL = Duration.ofSeconds(2);
 
-    /** In these roles, a status may have the initial members, which may not be those of the group. */
-    private static final Set<GroupStatus.Role> WITHOUT_LOG =
-            Set.of(GroupStatus.Role.RECOVERING, GroupStatus.Role.NEWCOMER, GroupStatus.Role.HALTED);
+    /** A further copy would not help if this many snapshots were unreadable. */
+    private static final int MAX_RESTORES = 3;
 
     private final ReleaseChecks<?> checks;
 
     /** The members that have not named this release since they were last asked. All are asked again, because one may have been rolled back. */
     private final Set<NodeId> awaited = new TreeSet<>();
 
-    private @Nullable CompletableFuture<Long> release;
     private Duration interval = BACKOFF.first();
     private boolean isStarted;
     private boolean isRoundDue;
@@ -49,6 +43,7 @@ final class RolloutTracker {
     private boolean isSoleVoter;
 
     private boolean hasRequestedState;
+    private int restoreCount;
 
     /** The voters to which this node may transfer its leadership in this round. */
     private Set<NodeId> successors = Set.of();
@@ -64,6 +59,9 @@ final class RolloutTracker {
 
     /** Starts to ask the members, unless it has. */
     void start() {
+        if (!isStarted) {
+            warnIfReleaseIsUnknown();
+        }
         isStarted = true;
         if (!isScheduled && isAsking()) {
             interval = BACKOFF.first();
@@ -73,7 +71,16 @@ final class RolloutTracker {
 
     /** A lower origin may appear at any time, with a member that joins or restarts. */
     private boolean isAsking() {
-        return isStarted && (!isComplete || checks.applied.origin() != 0);
+        return isStarted && (!isComplete || checks.applied.origin() != 0 || wantsReadableState());
+    }
+
+    void onRestoring() {
+        restoreCount++;
+    }
+
+    /** A canary that was rolled back may have taken a snapshot with values that no other member has stored. */
+    private boolean wantsReadableState() {
+        return restoreCount > 0 && restoreCount < MAX_RESTORES && checks.compatibility.hasForeignValues();
     }
 
     private void repeat() {
@@ -81,9 +88,7 @@ final class RolloutTracker {
         if (isScheduled) {
             interval = hasRequestedState ? COPY_INTERVAL : interval;
             startRound();
-            checks.setup
-                    .actor()
-                    .scheduleOnce(interval, checks.setup.actor().getSelf(), new ReplicaInput.RunTask(this::repeat));
+            checks.after(interval, this::repeat);
             interval = BACKOFF.next(interval);
         }
     }
@@ -98,7 +103,10 @@ final class RolloutTracker {
 
     void onRaftStatus(GroupStatus status) {
         Configuration members = status.configuration();
-        if (!isRoundDue || !isAsking() || WITHOUT_LOG.contains(status.role()) || !members.isMember(status.node())) {
+        if (!isRoundDue
+                || !isAsking()
+                || PeerReleases.WITHOUT_LOG.contains(status.role())
+                || !members.isMember(status.node())) {
             return;
         }
         isRoundDue = false;
@@ -110,48 +118,44 @@ final class RolloutTracker {
         if (awaited.isEmpty() && !isComplete) {
             complete();
         }
-        awaited.forEach(this::requestReport);
+        awaited.forEach(checks.peers::requestReport);
     }
 
-    void requestReport(NodeId peer) {
-        checks.host.contactOf(peer).ifPresent(contact -> withRelease(own -> send(contact, own, true)));
+    void onReport(ReleaseReport report, boolean hasOtherRelease) {
+        if (!hasOtherRelease && hasBetterState(report)) {
+            copyState(report);
+        }
+        if (!isStarted || isComplete) {
+            return;
+        } else if (hasOtherRelease) {
+            onOtherRelease(report.from().node());
+        } else if (awaited.remove(report.from().node()) && awaited.isEmpty()) {
+            complete();
+        }
     }
 
-    void onReport(ReleaseReport report) {
-        withRelease(own -> {
-            checks.handover.onReport(report.from().node(), report.unreadableCount(), report.release() != own);
-            if (report.wantsReply()) {
-                send(report.from().contact(), own, false);
-            }
-            if (report.release() == own && report.state().replaces(checks.applied.origin())) {
-                onLowerOrigin(report);
-            }
-            if (!isStarted || isComplete) {
-                return;
-            } else if (report.release() != own) {
-                onOtherRelease(report.from().node(), report.unreadableCount());
-            } else if (awaited.remove(report.from().node()) && awaited.isEmpty()) {
-                complete();
-            }
-        });
+    private boolean hasBetterState(ReleaseReport report) {
+        return (report.state().replaces(checks.applied.origin()) && hasUsableState())
+                || (report.state().kind() != StateOffer.Kind.NONE
+                        && report.rank() <= checks.countParts(PartStatus.State.SUSPENDED)
+                        && !checks.host.isOpening()
+                        && wantsReadableState());
     }
 
     /**
      * Both states have all acknowledged values, so the replica serves until it has the copy. A leader cannot install one, so it hands over, but
      * only to a voter that has the state and can serve as much. Any other would hand back, and each election would cancel a copy.
      */
-    private void onLowerOrigin(ReleaseReport report) {
+    private void copyState(ReleaseReport report) {
         boolean isLeader = !successors.isEmpty();
-        boolean mayTakeOver =
-                successors.contains(report.from().node()) && report.unreadableCount() <= checks.unservedCount();
+        boolean mayTakeOver = successors.contains(report.from().node()) && report.rank() <= checks.rank();
         if ((hasRequestedState && report.state().kind() != StateOffer.Kind.OF_SOLE_VOTER)
-                || (isLeader && !mayTakeOver)
-                || !hasUsableState()) {
+                || (isLeader && !mayTakeOver)) {
             return;
         }
         hasRequestedState = true;
         if (isLeader) {
-            checks.host.transferLeadership(Optional.of(report.from().node()));
+            checks.host.transferLeadership(report.from().node());
         }
         checks.host.copyState(
                 report.from().contact(),
@@ -163,10 +167,10 @@ final class RolloutTracker {
                 && !checks.host.isHalted()
                 && !checks.host.isOpening()
                 && !checks.host.hasStateError()
-                && checks.applied.skipped().isEmpty();
+                && !checks.applied.skipped().isBehind();
     }
 
-    private void onOtherRelease(NodeId peer, long unreadableCount) {
+    private void onOtherRelease(NodeId peer) {
         awaited.add(peer);
         if (!hasLogged) {
             hasLogged = true;
@@ -180,10 +184,6 @@ final class RolloutTracker {
                             checks.setup.self().node(),
                             checks.setup.group().value());
         }
-        if (successors.contains(peer) && unreadableCount < checks.unservedCount()) {
-            successors = Set.of();
-            checks.host.transferLeadership(Optional.of(peer));
-        }
     }
 
     private void complete() {
@@ -191,33 +191,23 @@ final class RolloutTracker {
         checks.execute(() -> Optional.ofNullable(checks.machine.store()).ifPresent(StateStore::onRolledOut));
     }
 
-    private void send(String contact, long own, boolean wantsReply) {
-        long unreadableCount = checks.compatibility.isConclusive() ? checks.unservedCount() : Long.MAX_VALUE;
-        StateOffer state = hasUsableState()
+    /** Returns whether the peers may copy this replica's state. */
+    StateOffer offer() {
+        return hasUsableState()
                 ? new StateOffer(
                         isSoleVoter ? StateOffer.Kind.OF_SOLE_VOTER : StateOffer.Kind.ORDINARY, checks.applied.origin())
                 : StateOffer.NONE;
-        checks.host.send(contact, new ReleaseReport(checks.setup.self(), own, unreadableCount, state, wantsReply));
     }
 
-    /** Runs {@code task} later, on the replica's thread. The first use in a process reads the class path. */
-    private void withRelease(LongConsumer task) {
-        if (release == null) {
-            ActorSystem<?> system = checks.setup.actor().getSystem();
-            release = CompletableFuture.supplyAsync(
-                    () -> releaseOf(system), system.dispatchers().lookup(DispatcherSelector.blocking()));
-        }
-        var _ = release.thenAccept(own -> checks.execute(() -> task.accept(own)));
-    }
-
-    private static long releaseOf(ActorSystem<?> system) {
-        String name = system.settings().config().getString("uitto.release");
-        SerializerBindings bindings = KryoCodec.get(system).bindings();
-        if (name.isEmpty() && bindings.describeSetup(true).isEmpty()) {
-            system.log()
-                    .warn(
-                            "The class loader cannot list the application's classes, so this node cannot tell releases apart, and converts data without waiting for the other members. Set uitto.release; see docs/reference/releases.md.");
-        }
-        return ReleaseId.of(system);
+    private void warnIfReleaseIsUnknown() {
+        ActorSystem<?> system = checks.setup.actor().getSystem();
+        checks.peers.withOwn(_ -> {
+            if (system.settings().config().getString("uitto.release").isEmpty()
+                    && KryoCodec.get(system).bindings().describeSetup(true).isEmpty()) {
+                system.log()
+                        .warn(
+                                "The class loader cannot list the application's classes, so this node cannot tell releases apart, and converts data without waiting for the other members. Set uitto.release; see docs/reference/releases.md.");
+            }
+        });
     }
 }

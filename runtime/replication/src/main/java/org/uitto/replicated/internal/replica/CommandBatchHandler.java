@@ -1,7 +1,6 @@
 package org.uitto.replicated.internal.replica;
 
 import com.esotericsoftware.kryo.io.Input;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -10,14 +9,10 @@ import java.util.WeakHashMap;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.kryo.AskHome;
 import org.uitto.kryo.ClassShapes;
-import org.uitto.kryo.KryoCodec;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
-import org.uitto.replicated.internal.codec.OverwriteCheck;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
-import org.uitto.replicated.internal.effect.KeyedCommand;
-import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.protocol.CommandTraceContexts;
 import org.uitto.replicated.internal.protocol.ReplicaInput.BatchHeader;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
@@ -34,11 +29,9 @@ import org.uitto.replicated.internal.tracing.CommandTracing;
 /** Passes the commands of a batch, local or serialized, to the {@link LeaderTermState} in order. */
 final class CommandBatchHandler<Command, Event, State> {
     private final ValueCodec codec;
-    private final OverwriteCheck overwrites;
     private final GroupId group;
     private final NodeId self;
     private final CommandTracing tracing;
-    private final EntityAddressing entities;
 
     private record Decoded(CommandBatch batch, LocalCommands commands) {}
 
@@ -46,14 +39,12 @@ final class CommandBatchHandler<Command, Event, State> {
     private final Map<LeaderSession, Decoded> unfinished = new WeakHashMap<>();
 
     /** @param self this node */
-    CommandBatchHandler(
-            ValueCodec codec, GroupId group, NodeId self, CommandTracing tracing, EntityAddressing entities) {
+    CommandBatchHandler(ValueCodec codec, GroupId group, NodeId self, CommandTracing tracing) {
         this.codec = codec;
-        this.overwrites = new OverwriteCheck(KryoCodec.get(codec.system()));
+
         this.group = group;
         this.self = self;
         this.tracing = tracing;
-        this.entities = entities;
     }
 
     /** Handles the queued batches of {@code session} whose turn has come. */
@@ -107,7 +98,7 @@ final class CommandBatchHandler<Command, Event, State> {
             return earlier.commands();
         }
         return batch.payload() instanceof LocalCommands local
-                ? admit(local, ClassShapes.NONE)
+                ? local
                 : decode(batch, (SerializedCommands) batch.payload());
     }
 
@@ -120,31 +111,11 @@ final class CommandBatchHandler<Command, Event, State> {
             ClassShapes schemas =
                     codec.readSchemas(input.getBuffer(), input.position(), input.limit() - input.position());
             input.setPosition(0);
-            List<Object> commands =
-                    codec.readCommands(input, serialized.count(), schemas, AskHome.of(batch.proxy()), this::messageOf);
-            return admit(new LocalCommands(commands, contexts), schemas);
+            List<Object> commands = codec.readCommands(input, serialized.count(), schemas, AskHome.of(batch.proxy()));
+            return new LocalCommands(commands, contexts);
         } catch (CodecException e) {
             return new LocalCommands(Collections.nCopies(serialized.count(), e));
         }
-    }
-
-    /** Replaces each command that the {@link OverwriteCheck} rejects by a {@link CodecException}. */
-    private LocalCommands admit(LocalCommands batch, ClassShapes sentAs) {
-        if (!overwrites.appliesTo(sentAs)) {
-            return batch;
-        }
-        List<Object> commands = new ArrayList<>(batch.commands());
-        commands.replaceAll(command -> command instanceof CodecException
-                ? command
-                : overwrites
-                        .admit(messageOf(command), sentAs)
-                        .<Object>map(CodecException::new)
-                        .orElse(command));
-        return new LocalCommands(commands, batch.contexts());
-    }
-
-    private Object messageOf(Object command) {
-        return KeyedCommand.unwrap(entities.messageOf(command));
     }
 
     private CommandOrigin origin(CommandBatch batch, long number, Object command, CommandTraceContexts contexts) {

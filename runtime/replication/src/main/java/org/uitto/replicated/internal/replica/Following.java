@@ -6,7 +6,6 @@ import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.log.EntryBatch;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
-import org.uitto.replicated.internal.protocol.ReplicaInput.RetryOutdatedTransfer;
 import org.uitto.replicated.internal.session.SpeculativeState;
 import org.uitto.role.internal.StateMachineNotification;
 import org.uitto.role.internal.StateMachineNotification.LeadershipGained;
@@ -50,16 +49,9 @@ final class Following<Command, Event, State> extends Applying<Command, Event, St
         if (replica.applied.skipped().isBehind()) {
             // Proxies are not notified of this leader, because its replies would be wrong.
             replica.leader.onLeaderChanged(gained.term(), Optional.empty());
-            replica.release.onElectedWhileBehind(gained.term());
+            replica.release.onElected();
             return this;
         }
         return Leading.enter(replica, gained, speculative);
-    }
-
-    @Override
-    void onRetryOutdatedTransfer(RetryOutdatedTransfer reminder) {
-        if (reminder.term() == replica.leader.term() && replica.leader.node().isEmpty()) {
-            replica.release.onElectedWhileBehind(replica.leader.term());
-        }
     }
 }

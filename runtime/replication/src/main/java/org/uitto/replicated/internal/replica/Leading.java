@@ -68,14 +68,14 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
                 replica.actor,
                 replica.limits,
                 replica.memory,
-                replica.repair::dispute);
+                replica.repair::dispute,
+                replica.release.writeGate());
         this.leadership = new LeaderTermState<>(term, speculative, replica.machine, parts);
         this.batches = new CommandBatchHandler<>(
                 replica.codec,
                 replica.setup.consistencyCheck().group(),
                 replica.setup.self(),
-                CommandTracing.of(replica.actor.getSystem()),
-                replica.definition.addressing());
+                CommandTracing.of(replica.actor.getSystem()));
         this.clockCorrection = new ClockCorrection<>(replica, leadership, this::propose);
     }
 
@@ -108,6 +108,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
         replica.updateLineage();
         replica.signals.leadershipLost(term);
         replica.comparison.leadershipLost();
+        replica.release.onLeadershipLost();
         replica.repair.onLeadershipChanged(false);
         return new Following<>(replica);
     }
@@ -175,9 +176,12 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
         return next;
     }
 
-    /** Returns whether commands must wait: for a transfer, for the entries of earlier leaders, or for a verdict on the state. */
+    /** Returns whether commands must wait: for a transfer, for the entries of earlier leaders, for a verdict on the state, or for the voters' releases. */
     private boolean holdsCommands() {
-        return isTransferring || replica.signals.awaitsInheritedEntries() || replica.repair.holdsRequests();
+        return isTransferring
+                || replica.signals.awaitsInheritedEntries()
+                || replica.repair.holdsRequests()
+                || replica.release.holdsCommands();
     }
 
     /** Unlike a command, a timer is not rejected during a dispute. */
@@ -389,6 +393,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
     @Override
     public Behavior<ReplicaInput> onPeerStarted(PeerStarted started) {
         replica.comparison.peerStarted();
+        replica.release.onPeerStarted();
         return this;
     }
 
@@ -411,7 +416,7 @@ final class Leading<Command, Event, State> extends Applying<Command, Event, Stat
         replica.comparison.onStatus(status).filter(_ -> !isTransferring).ifPresent(this::propose);
         resumeCommands();
         resumeReads();
-        replica.release.onRaftStatusOfLeader(status);
+
         super.onRaftStatus(status);
     }
 }

@@ -160,7 +160,7 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
             case SnapshotPrepared prepared -> replica.snapshots.onPrepared(prepared);
             case RequestTransfer request -> replica.requests.transferLeadership(request);
             case FromTransfer reply -> replica.requests.onTransferReply(reply, replica.leader.other());
-            case ReplicaInput.RetryOutdatedTransfer retry -> onRetryOutdatedTransfer(retry);
+
             case ChangeMembers request -> replica.requests.changeMembers(request);
             case Comparison message -> onComparison(message);
             case MemoryReport report -> replica.memory.onReport(report);
@@ -191,10 +191,6 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
 
     Behavior<ReplicaInput> onLeaderInput(ReplicaInput.ForLeader input) {
         return this; // The leadership has ended.
-    }
-
-    void onRetryOutdatedTransfer(ReplicaInput.RetryOutdatedTransfer retry) {
-        // Only the phase that has scheduled it retries.
     }
 
     /** Discards a state that this phase does not need. */
@@ -375,7 +371,7 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
 
     @Override
     public Behavior<ReplicaInput> onLeaderChanged(LeaderChanged changed) {
-        replica.applied.setLeader(changed.leader());
+        replica.release.onLeaderChanged();
         replica.leader.onLeaderChanged(changed.term(), changed.leader());
         replica.memory.onLeaderChanged();
         resumeReads();

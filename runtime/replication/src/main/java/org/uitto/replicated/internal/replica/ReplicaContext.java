@@ -121,7 +121,7 @@ final class ReplicaContext<Command, Event, State> {
                         memory::isReached,
                         memory::hasReserve,
                         this::isStateTrusted,
-                        this::onIncompleteState,
+                        this::onRejectedWrite,
                         this::isDisputed,
                         null,
                         new StateStore.Setup(
@@ -140,9 +140,7 @@ final class ReplicaContext<Command, Event, State> {
         this.applied = new CommittedState<>(machine, definition.addressing(), codec, this::logOmission);
         this.restorer = new StateRestorer<>(applied);
         applied.checkRoomWith(memory::requireRoom);
-        if (definition.mayLogStates()) {
-            applied.expectWholeStates();
-        }
+
         this.timers = createTimers();
         this.signals = new SignalDispatcher<>(machine, timers, applied, actor.getLog());
         this.lineage = new LogLineageTracker(applied, this::passLineageToBehavior);
@@ -182,7 +180,7 @@ final class ReplicaContext<Command, Event, State> {
         }
         this.release = new ReleaseChecks<>(ReplicaReleaseHost.setupOf(this), definition, machine, applied);
         this.comparison =
-                new StateComparison(self, peers, this::requestRaftStatus, repair, release::onReport, applied, actor);
+                new StateComparison(self, peers, this::requestRaftStatus, repair, release::onMessage, applied, actor);
         this.requests = new AdminRequestHandler(self, actor.getSelf(), raft, system);
         this.statuses = new StatusReporter<>(
                 actor, this::requestRaftStatus, machine, applied, snapshots, repair, memory, release);
@@ -239,6 +237,7 @@ final class ReplicaContext<Command, Event, State> {
     boolean holdsReads() {
         return setup.version().oldData().awaitsRaise()
                 || repair.holdsRequests()
+                || release.holdsReads()
                 || notices.isOpening()
                 || notices.awaitsParts()
                 || applied.index() < highestIndex;
@@ -303,7 +302,7 @@ final class ReplicaContext<Command, Event, State> {
         return repair.error().isEmpty() ? restorer.handOver() : Optional.empty();
     }
 
-    private void onIncompleteState() {
+    private void onRejectedWrite() {
         execute(release::onRejectedWrite);
     }
 
@@ -312,7 +311,7 @@ final class ReplicaContext<Command, Event, State> {
     }
 
     private boolean isStateTrusted() {
-        return applied.skipped().isEmpty() && repair.error().isEmpty();
+        return !applied.skipped().isBehind() && repair.error().isEmpty();
     }
 
     /** Returns the address of the leader, if this node is a member and follows one. */
@@ -334,14 +333,9 @@ final class ReplicaContext<Command, Event, State> {
     private void logOmission(Omission omission) {
         actor.getLog()
                 .warn(
-                        "Node {} skips {}, which a newer version of the application has written{}. The log keeps the data, and this node"
-                                + " recovers it once it runs that version. Update it, or declare a field that is no longer needed with @Removed."
-                                + " Until then, it rejects writes that replace a whole state, as those of a DurableStateBehavior do.",
+                        "Node {} cannot read {}, which another release of the application has written, so its replica serves nothing."
+                                + " The data is kept. Deploy a release that can read it; see docs/operate/releases.md.",
                         setup.self(),
-                        omission.text(),
-                        applied.skipped()
-                                .upToDateNode()
-                                .map(node -> " on node " + node)
-                                .orElse(""));
+                        omission.text());
     }
 }

@@ -1,10 +1,6 @@
 package org.uitto.replicated.internal.replica;
 
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CompletionStage;
-import java.util.function.BiConsumer;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.log.GroupId;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
@@ -34,39 +30,13 @@ record ReplicaPartHost(ReplicaContext<?, ?, ?> replica) implements PartHost {
     }
 
     @Override
-    public VersionListener<Omission> stateListener(String part) {
-        return replica.applied.stateListenerOf(part);
-    }
-
-    @Override
-    public boolean lacksData(String part) {
-        return replica.applied.skipped().concerns(part);
-    }
-
-    @Override
-    public boolean mustCarry(String part) {
-        return lacksData(part) && !replica.applied.skipped().isLostInSnapshot();
-    }
-
-    @Override
-    public long snapshotIndex() {
-        return replica.snapshots.storedIndex();
+    public VersionListener stateListener() {
+        return replica.applied.stateListener();
     }
 
     @Override
     public Map<String, Long> restoredUnpurgedIndexes() {
         return replica.restorer.unpurgedIndexes();
-    }
-
-    @Override
-    public CompletionStage<Void> readForCarrying(Set<String> parts, BiConsumer<String, UnreadEvent> events) {
-        replica.events.updatePurger(); // The snapshot is going to have the data that these parts have erased.
-        return new PartEventReader(replica, parts, events).readAfter(snapshotIndex());
-    }
-
-    @Override
-    public boolean isIntact() {
-        return replica.repair.error().isEmpty();
     }
 
     @Override

@@ -5,7 +5,7 @@ import org.uitto.log.NodeId;
 import org.uitto.replicated.internal.divergence.ConsistencyCheckSetup;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.Participant;
-import org.uitto.replicated.internal.protocol.StateComparisonMessage.ReleaseReport;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.ReleaseMessage;
 import org.uitto.replicated.internal.release.ReleaseChecks;
 import org.uitto.replicated.internal.release.ReleaseHost;
 import org.uitto.role.internal.RaftInput;
@@ -36,8 +36,8 @@ final class ReplicaReleaseHost implements ReleaseHost {
     }
 
     @Override
-    public void transferLeadership(Optional<NodeId> target) {
-        replica.raft.tell(new RaftInput.TransferLeadership(target));
+    public void transferLeadership(NodeId target) {
+        replica.raft.tell(new RaftInput.TransferLeadership(Optional.of(target)));
     }
 
     @Override
@@ -46,8 +46,8 @@ final class ReplicaReleaseHost implements ReleaseHost {
     }
 
     @Override
-    public void send(String contact, ReleaseReport report) {
-        replica.setup.consistencyCheck().network().accept(contact, new ReplicaInput.Comparison(report));
+    public void send(String contact, ReleaseMessage message) {
+        replica.setup.consistencyCheck().network().accept(contact, new ReplicaInput.Comparison(message));
     }
 
     @Override
@@ -58,6 +58,11 @@ final class ReplicaReleaseHost implements ReleaseHost {
     @Override
     public boolean isHalted() {
         return replica.failure != null;
+    }
+
+    @Override
+    public boolean isStateless() {
+        return replica.setup.isStateless().getAsBoolean();
     }
 
     @Override

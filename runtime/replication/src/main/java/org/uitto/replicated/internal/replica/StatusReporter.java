@@ -68,7 +68,7 @@ final class StatusReporter<Event, State> {
         request.replyTo()
                 .tell(repair.backupBlocker()
                         .orElse(
-                                !skipped.isLostInSnapshot()
+                                !skipped.isBehind()
                                         ? ""
                                         : "Its classes cannot represent " + skipped + ". Update them."));
     }
@@ -101,7 +101,7 @@ final class StatusReporter<Event, State> {
                 applied.index(),
                 snapshots.isInProgress(),
                 applied.sessions().count(),
-                skipped.isEmpty() ? digest : "",
+                skipped.isBehind() ? "" : digest,
                 machine.failures(applied.state()),
                 memory.reached(),
                 release.oldVersions(group.log().snapshot()),

@@ -27,6 +27,7 @@ import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.machine.DeferredReply;
 import org.uitto.replicated.internal.machine.RejectionException;
+import org.uitto.replicated.internal.machine.TemporaryRejectionException;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ProxyInput.CommandResult;
 import org.uitto.replicated.internal.protocol.ProxyInput.Failed;
@@ -283,6 +284,9 @@ final class WaitingReads<Command, Event, State> {
         } catch (SlicesMovedException e) {
             return e.rejection().toResult(number, batch.attempt());
         } catch (Throwable e) {
+            if (e instanceof TemporaryRejectionException refused && !redirectsFailures.getAsBoolean()) {
+                return refused.rejection().toResult(number, batch.attempt());
+            }
             return new Failed(
                     number,
                     batch.attempt(),

@@ -5,6 +5,7 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 import org.uitto.format.internal.WireFormat;
 import org.uitto.kryo.KryoLimits;
@@ -18,6 +19,8 @@ import org.uitto.replicated.internal.protocol.StateComparisonMessage.ReleaseRepo
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.SnapshotOffer;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.SnapshotRequest;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.UseQuery;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.UseReply;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.Verdict;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.ViewReport;
 import org.uitto.replicated.internal.protocol.StateOffer;
@@ -31,6 +34,8 @@ public final class StateComparisonCodec {
     private static final int VIEW_REPORT = 5;
     private static final int RELEASE_REPORT = 6;
     private static final int RESULT_WITH_PARTS = 7;
+    private static final int USE_QUERY = 8;
+    private static final int USE_REPLY = 9;
     private static final int MIN_PARTICIPANT_BYTES = 2;
 
     private StateComparisonCodec() {}
@@ -67,17 +72,34 @@ public final class StateComparisonCodec {
             case ViewReport report -> {
                 output.writeByte(VIEW_REPORT);
                 writeReport(output, report.of());
-                limits.writeCount(output, report.checksums().length());
-                output.writeBytes(report.checksums().toArrayUnsafe());
+                writeBytes(output, limits, report.checksums());
                 output.writeBoolean(report.isForProposer());
             }
             case ReleaseReport report -> {
                 output.writeByte(RELEASE_REPORT);
                 writeParticipant(output, report.from());
                 output.writeLong(report.release());
-                output.writeVarLong(report.unreadableCount(), true);
+                output.writeVarLong(report.rank(), true);
                 writeOffer(output, report.state());
                 output.writeBoolean(report.wantsReply());
+            }
+            case UseQuery query -> {
+                output.writeByte(USE_QUERY);
+                writeParticipant(output, query.from());
+                output.writeLong(query.release());
+                output.writeVarLong(query.number(), true);
+                output.writeVarLong(query.index(), true);
+                limits.writeCount(output, query.uses().size());
+                query.uses().forEach(use -> writeBytes(output, limits, use));
+            }
+            case UseReply reply -> {
+                output.writeByte(USE_REPLY);
+                writeParticipant(output, reply.from());
+                output.writeLong(reply.release());
+                output.writeVarLong(reply.number(), true);
+                output.writeString(reply.objection());
+                output.writeVarLong(reply.rank(), true);
+                output.writeBoolean(reply.hasYielded());
             }
         }
     }
@@ -99,10 +121,7 @@ public final class StateComparisonCodec {
                     case SNAPSHOT_OFFER ->
                         new SnapshotOffer(LogLayout.readNode(input), LogLayout.readSnapshotInfo(input, limits));
                     case VIEW_REPORT ->
-                        new ViewReport(
-                                readReport(input),
-                                ByteString.fromArrayUnsafe(input.readBytes(limits.readCount(input, 1))),
-                                input.readBoolean());
+                        new ViewReport(readReport(input), readBytes(input, limits), input.readBoolean());
                     case RELEASE_REPORT ->
                         new ReleaseReport(
                                 readParticipant(input),
@@ -110,10 +129,36 @@ public final class StateComparisonCodec {
                                 input.readVarLong(true),
                                 readOffer(input),
                                 input.readBoolean());
+                    case USE_QUERY ->
+                        new UseQuery(
+                                readParticipant(input),
+                                input.readLong(),
+                                input.readVarLong(true),
+                                input.readVarLong(true),
+                                Stream.generate(() -> readBytes(input, limits))
+                                        .limit(limits.readCount(input, 1))
+                                        .toList());
+                    case USE_REPLY ->
+                        new UseReply(
+                                readParticipant(input),
+                                input.readLong(),
+                                input.readVarLong(true),
+                                LogLayout.text(input),
+                                input.readVarLong(true),
+                                input.readBoolean());
                     default ->
                         throw new KryoException("Unknown state comparison message type " + kind
                                 + ". A newer version of Uitto wrote it: update this node");
                 });
+    }
+
+    private static void writeBytes(Output output, KryoLimits limits, ByteString bytes) {
+        limits.writeCount(output, bytes.length());
+        output.writeBytes(bytes.toArrayUnsafe());
+    }
+
+    private static ByteString readBytes(Input input, KryoLimits limits) {
+        return ByteString.fromArrayUnsafe(input.readBytes(limits.readCount(input, 1)));
     }
 
     /** Layout: the origin, negated for a sole voter; {@link Long#MAX_VALUE} without an offer. Origin 0 is the lowest, and needs no kind. */

@@ -1,10 +1,6 @@
 package org.uitto.replicated.internal.shared;
 
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CompletionStage;
-import java.util.function.BiConsumer;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.machine.StateMachine;
@@ -27,27 +23,10 @@ public interface PartHost {
     Object decode(String part, UnreadEvent event) throws CodecException;
 
     /** Returns the listener for the differences between a part's stored state and the classes. */
-    VersionListener<Omission> stateListener(String part);
-
-    /** Returns whether a part's state lacks data that this node's classes cannot represent. */
-    boolean lacksData(String part);
-
-    /** Returns whether a part {@linkplain #lacksData lacks data} that the latest snapshot or the log still has. */
-    boolean mustCarry(String part);
-
-    /** Returns the index of the latest snapshot that was restored or stored; 0 without any. */
-    long snapshotIndex();
+    VersionListener stateListener();
 
     /** Returns the {@link StateStore.Checkpoint#unpurgedIndexes} of the snapshot that was restored last. */
     Map<String, Long> restoredUnpurgedIndexes();
-
-    /**
-     * Passes on the applied events of {@code parts} after the latest snapshot, in order and on the replica's thread.
-     */
-    CompletionStage<Void> readForCarrying(Set<String> parts, BiConsumer<String, UnreadEvent> events);
-
-    /** Returns whether the replica's state is not known to have diverged. */
-    boolean isIntact();
 
     long appliedIndex();
 

@@ -32,21 +32,14 @@ import scala.jdk.javaapi.CollectionConverters;
 /** Reports on the parts of a shared log to the replica, for each part or combined. Used on the replica's thread. */
 final class PartReports implements Parts<SharedState> {
     private final PartRunners runners;
-    private final PartHost host;
 
-    PartReports(PartRunners runners, PartHost host) {
+    PartReports(PartRunners runners) {
         this.runners = runners;
-        this.host = host;
     }
 
     @Override
     public boolean isRunning(String part) {
         return runners.running(part) != null;
-    }
-
-    @Override
-    public boolean mayLogStates(String part) {
-        return Objects.requireNonNull(runners.find(part)).mayLogStates;
     }
 
     @Override
@@ -170,19 +163,7 @@ final class PartReports implements Parts<SharedState> {
 
     Constraints constraints(SharedState state) {
         List<Constraints> all = new ArrayList<>();
-        runners.forEach(state, (runner, own) -> {
-            all.add(runner.machine.constraints(own));
-            if (runner.definition.logsStates()
-                    && (host.lacksData(runner.row.name())
-                            || runner.store.versions().hasUnknownData())) {
-                all.add(new Constraints(
-                        List.of(),
-                        UnreadableValues.NONE.plus(
-                                "The release lacks a stored field of " + runner.row.name()
-                                        + ", so it rejects updates. The node's log names the field. Restore it, or give up its values with @Removed."),
-                        false));
-            }
-        });
+        runners.forEach(state, (runner, own) -> all.add(runner.machine.constraints(own)));
         return new Constraints(
                 all.stream().flatMap(own -> own.statuses().stream()).toList(),
                 all.stream().map(Constraints::unenforceable).reduce(UnreadableValues.NONE, UnreadableValues::plus),

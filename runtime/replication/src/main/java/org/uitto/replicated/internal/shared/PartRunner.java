@@ -13,7 +13,6 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.StageFailures;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.replicated.internal.codec.StateCodec;
 import org.uitto.replicated.internal.codec.ValueCodec;
@@ -41,12 +40,11 @@ final class PartRunner {
     final StateMachineDefinition<?, ?, ?> definition;
     final StateMachine<Object, Object, Object> machine;
     final StateStore<Object> store;
-    final boolean mayLogStates;
 
     private final StateMachineContext context;
     private final PartHost host;
     private final Executor replica;
-    private final VersionDifferences<Omission> differences = new VersionDifferences<>();
+    private final VersionDifferences differences = new VersionDifferences();
 
     /** The state after the events that were applied so far; null before it is open, and once the part runs. */
     private @Nullable Object state;
@@ -71,7 +69,7 @@ final class PartRunner {
         this.row = row;
         this.definition = definition;
         this.context = context;
-        this.mayLogStates = definition.mayLogStates();
+
         this.host = host;
         this.replica = setup().replica();
         this.machine = host.create(row.name(), definition, context);
@@ -176,7 +174,7 @@ final class PartRunner {
             store.discard(opened);
             return;
         }
-        differences.drainTo(host.stateListener(row.name()));
+        differences.drainTo(host.stateListener());
         Object restored = machine.restore(opened);
         store.restoreBuiltViews(builtViews);
         state = store.onCommitted(restored);

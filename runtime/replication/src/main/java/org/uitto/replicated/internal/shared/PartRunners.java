@@ -245,8 +245,8 @@ final class PartRunners {
                 context.protocolVersion(),
                 context.isMemoryFull(),
                 context.hasMemoryReserve(),
-                () -> host.isIntact() && !host.lacksData(part),
-                context.onIncompleteState(),
+                context.isStateTrusted(),
+                context.onRejectedWrite(),
                 context.isDisputed(),
                 null,
                 new StateStore.Setup(

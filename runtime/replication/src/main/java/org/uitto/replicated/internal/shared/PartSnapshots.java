@@ -2,7 +2,6 @@ package org.uitto.replicated.internal.shared;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -10,7 +9,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.ClassShapes;
@@ -24,7 +22,7 @@ import org.uitto.store.internal.StoreFile;
 
 /**
  * Knows where the replica's latest snapshot has each part, and prepares the next one. That <em>carries</em> the parts
- * that are suspended, and those whose states lack data: it has their bytes from the latest snapshot, and their later
+ * that are suspended: it has their bytes from the latest snapshot, and their later
  * events. Used on the replica's thread.
  */
 final class PartSnapshots {
@@ -44,7 +42,6 @@ final class PartSnapshots {
 
     final PartFiles files;
     private final PartHost host;
-    private final Map<Row, StoredPart> stored = new HashMap<>();
     private Map<String, byte[]> rewriteProgress = Map.of();
 
     /** See {@link StateStore.Checkpoint#unpurgedIndexes}. */
@@ -64,13 +61,9 @@ final class PartSnapshots {
     /** Starts with a snapshot whose value is {@code state}. */
     void restore(SharedState state, Saved snapshot) {
         next = null;
-        stored.clear();
+
         unpurgedIndexes = state.catalog.rows().isEmpty() ? Map.of() : host.restoredUnpurgedIndexes();
-        for (Row row : state.catalog.rows()) {
-            if (state.contentOf(row) instanceof SuspendedPart part && part.stored != null) {
-                stored.put(row, part.stored);
-            }
-        }
+
         use(snapshot);
     }
 
@@ -99,17 +92,9 @@ final class PartSnapshots {
         return firstIndex > 0 ? Math.min(firstIndex, unpurged) : unpurged;
     }
 
-    /** Returns whether a part runs, but must be carried. */
-    private boolean isIncomplete(SharedState state, Row row) {
-        return state.stateOf(row) != null && host.mustCarry(row.name());
-    }
-
     /** Returns an index before which the next snapshot carries no event or erased entity of a part; 0 if it carries none. */
     long firstCarriedIndex(SharedState state, Row row) {
-        if (isIncomplete(state, row)) {
-            long firstIndex = new SuspendedPart(stored.get(row)).firstIndex;
-            return orUnpurgedIndex(row, firstIndex > 0 ? firstIndex : host.snapshotIndex() + 1);
-        }
+
         return state.contentOf(row) instanceof SuspendedPart part
                         && part.resumedState == null
                         && !state.catalog.isRetired(row.name())
@@ -124,29 +109,25 @@ final class PartSnapshots {
      */
     CompletionStage<Saved> save(
             SharedState state, String folder, Function<SharedState, CompletionStage<Map<Row, Saved>>> saveStores) {
-        Map<Row, SuspendedPart> incomplete = new LinkedHashMap<>();
-        state.catalog.rows().stream()
-                .filter(row -> isIncomplete(state, row))
-                .forEach(row -> incomplete.put(row, new SuspendedPart(stored.get(row))));
-        SharedState base = state.withAll(incomplete, part -> part);
+
         List<StoreFile> carriedFiles = new ArrayList<>();
         Map<String, byte[]> progress = new HashMap<>();
         Map<String, Long> unpurged = new HashMap<>();
         long unpurgedIndex = nextUnpurgedIndex;
-        for (Row row : base.catalog.rows()) {
-            if (base.stateOf(row) == null && !base.catalog.isRetired(row.name())) {
+        for (Row row : state.catalog.rows()) {
+            if (state.stateOf(row) == null && !state.catalog.isRetired(row.name())) {
                 carriedFiles.addAll(files.of(row));
                 progress.compute(row.name(), (name, _) -> rewriteProgress.get(name));
                 unpurged.compute(row.name(), (name, _) -> unpurgedIndexes.get(name));
             }
         }
-        CompletionStage<Map<Row, Saved>> stores = saveStores.apply(base);
-        CompletionStage<SharedState> parts = stores.thenCombine(withLoggedEvents(incomplete), (saved, carried) -> {
+        CompletionStage<Map<Row, Saved>> stores = saveStores.apply(state);
+        CompletionStage<SharedState> parts = stores.thenApply(saved -> {
             saved.forEach((row, own) -> progress.put(row.name(), own.rewriteProgress()));
             if (unpurgedIndex > 0) {
                 saved.keySet().forEach(row -> unpurged.put(row.name(), unpurgedIndex));
             }
-            return base.withAll(saved, Saved::value).withAll(carried, part -> part);
+            return state.withAll(saved, Saved::value);
         });
         next = files.save(folder, carriedFiles, stores)
                 .thenCombine(parts, (all, written) -> {
@@ -155,18 +136,6 @@ final class PartSnapshots {
                 })
                 .toCompletableFuture();
         return next;
-    }
-
-    /** Reads the events from the log, because a part may show at any time that it lacks data. */
-    private CompletionStage<Map<Row, SuspendedPart>> withLoggedEvents(Map<Row, SuspendedPart> parts) {
-        if (parts.isEmpty()) {
-            return CompletableFuture.completedFuture(parts);
-        }
-        Map<String, Row> rows = parts.keySet().stream().collect(Collectors.toMap(Row::name, row -> row));
-        return host.readForCarrying(
-                        rows.keySet(),
-                        (name, event) -> parts.computeIfPresent(rows.get(name), (_, part) -> part.with(event)))
-                .thenApply(_ -> parts);
     }
 
     /** See {@link org.uitto.replicated.internal.machine.Parts#onSnapshotStored}. */
@@ -179,10 +148,8 @@ final class PartSnapshots {
         Value value = (Value) snapshot.value();
         unpurgedIndexes = value.unpurgedIndexes();
         value.sections().forEach((row, section) -> {
-            StoredPart latest = new StoredPart(section, bytes, stateOffset);
-            stored.put(row, latest);
             if (value.state().contentOf(row) instanceof SuspendedPart part && part.stored != null) {
-                part.stored.moveTo(latest);
+                part.stored.moveTo(new StoredPart(section, bytes, stateOffset));
             }
         });
         use(snapshot);

@@ -68,7 +68,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         this.host = host;
         this.runners = new PartRunners(log, context, host, new RunnerListener());
         this.catalog = new CatalogHandler(log, context, host);
-        this.reports = new PartReports(runners, host);
+        this.reports = new PartReports(runners);
         this.signals = new PartSignals(context, runners);
         this.store = new SharedStore(runners, host, Objects.requireNonNull(context.storage()));
         this.transactions = new TransactionHandler(new PartsOfSteps(), runners, context);

@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
 import org.apache.pekko.actor.setup.Setup;
 import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.StageResults;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.replicated.ViewStatus;
 import org.uitto.replicated.internal.machine.StateStore;
@@ -41,7 +40,7 @@ final class SharedStore implements StateStore<SharedState> {
     private final Set<PartRunner> unchecked = new LinkedHashSet<>();
 
     private final Map<String, Versions> versionsByPart = new HashMap<>();
-    private final VersionDifferences<Omission> noDifferences = new VersionDifferences<>();
+    private final VersionDifferences noDifferences = new VersionDifferences();
     private @Nullable Versions versions;
 
     /** The snapshot that is restored next. The replica may discard its state first, which restores the empty one. */
@@ -184,7 +183,7 @@ final class SharedStore implements StateStore<SharedState> {
             unchecked.clear();
             for (PartRunner runner : due) {
                 Versions own = runner.store.versions();
-                own.differences().drainTo(host.stateListener(runner.row.name()));
+                own.differences().drainTo(host.stateListener());
                 if (!own.equals(versionsByPart.put(runner.row.name(), own))) {
                     versions = null;
                 }
@@ -205,7 +204,6 @@ final class SharedStore implements StateStore<SharedState> {
                 all.stream().flatMap(own -> own.onDisk().stream()).collect(Collectors.toSet()),
                 all.stream().anyMatch(Versions::isPostponed),
                 all.stream().anyMatch(Versions::isChecking),
-                all.stream().anyMatch(Versions::hasUnknownData),
                 all.stream()
                         .map(Versions::unreadable)
                         .reduce(new UnreadableValues(failures.size(), failures), UnreadableValues::plus));

@@ -439,6 +439,8 @@ final class CommandProposer<Command, Event, State> {
         if (lackOfMemory.isPresent()) {
             reject(queued, lackOfMemory.get());
             return true;
+        } else if (!setup.gate().admits(events, () -> hold(queued))) {
+            return true;
         } else if (session != null && !logOutdatedResults(session, queued, decision)) {
             return false;
         } else if (session == null && entityId != null && decision.hasBarrier()) {
@@ -476,6 +478,13 @@ final class CommandProposer<Command, Event, State> {
                 : CommandResult.ofCommitted(origin.number(), written.reply().orElse(new byte[0]));
         addPending(new Proposed<>(origin, entityId, decision, result, written, addEntry(written)));
         return true;
+    }
+
+    /** Returns a command to its mailbox, and returns the task that lets it be handled again. */
+    private Runnable hold(QueuedCommand<Command> queued) {
+        mailboxes.enqueue(queued, true);
+        mailboxes.hold(queued.entityId);
+        return () -> mailboxes.release(queued.entityId);
     }
 
     /**

@@ -21,7 +21,6 @@ import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.log.EntryBatch;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.Lineage;
-import org.uitto.log.NodeId;
 import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.internal.codec.PerTermEventSchemas;
 import org.uitto.replicated.internal.codec.SchemaHistory;
@@ -115,11 +114,6 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
     /** Sets the observer of no-op entries. */
     public void observe(NoOpObserver observer) {
         noOpObserver = observer;
-    }
-
-    /** Reads each event as one that replaces a whole state. */
-    public void expectWholeStates() {
-        reader.expectWholeStates();
     }
 
     @Override
@@ -216,14 +210,14 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
     }
 
     /** Returns the listener for the differences between the stored state of a part of a shared log and the classes. */
-    public VersionListener<Omission> stateListenerOf(String part) {
-        return reader.stateListenerOf(part);
+    public VersionListener stateListener() {
+        return reader.stateListener;
     }
 
     /** Returns whether the state can be compared with that of other replicas, which may run other code. */
     public boolean isComparable() {
         return !isDiscarded
-                && reader.skipped.isEmpty()
+                && !reader.skipped.isBehind()
                 && (!hasState() || machine.checksum(state).isPresent());
     }
 
@@ -283,11 +277,6 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
     @Override
     public long index() {
         return index;
-    }
-
-    /** Sets the remote leader whose classes write the next entries; empty if unknown. */
-    public void setLeader(Optional<NodeId> newLeader) {
-        reader.leader = newLeader;
     }
 
     /**
@@ -375,7 +364,7 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
             } else {
                 eventless.forgetUpTo(index);
             }
-            if (event.isPresent() && reader.skipped.isEmpty()) {
+            if (event.isPresent() && !reader.skipped.isBehind()) {
                 pendingEvents.add(event.get());
             } else {
                 applyPending();

@@ -37,6 +37,7 @@ import org.uitto.replicated.internal.protocol.ProxyInput.SessionOpened;
 import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.CommandBatch;
+import org.uitto.replicated.internal.release.WriteGate;
 import org.uitto.replicated.internal.session.CommandKey;
 import org.uitto.replicated.internal.session.CommandOrigin;
 import org.uitto.replicated.internal.session.Deduplicator;
@@ -76,7 +77,8 @@ public final class LeaderTermState<Command, Event, State> {
             ActorContext<ReplicaInput> context,
             EventAndReplySizeLimits limits,
             @Nullable GroupMemoryLimit memory,
-            Supplier<Optional<String>> dispute) {}
+            Supplier<Optional<String>> dispute,
+            WriteGate gate) {}
 
     private final long term;
     private final StateMachine<Command, Event, State> machine;

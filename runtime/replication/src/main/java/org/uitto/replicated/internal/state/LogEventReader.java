@@ -4,7 +4,6 @@ import com.esotericsoftware.kryo.io.Input;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.function.BiConsumer;
@@ -14,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.Omission;
+import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.Lineage;
 import org.uitto.log.LogPosition;
-import org.uitto.log.NodeId;
 import org.uitto.log.internal.LineageFormat;
 import org.uitto.replicated.internal.codec.PartFrame;
 import org.uitto.replicated.internal.codec.PerTermEventSchemas;
@@ -47,7 +46,7 @@ final class LogEventReader<Event, State> {
     private static final int COMPARED_EVENTS = 1_000;
 
     final ValueCodec codec;
-    final VersionListener<Omission> stateListener = listener(
+    final VersionListener stateListener = listener(
             (className, isNewer) -> this.versions.onOtherStateVersion(className, isNewer), this::comparesState);
     VersionObserver versions = new VersionObserver() {};
     UnknownDataTracker skipped = new UnknownDataTracker();
@@ -57,21 +56,14 @@ final class LogEventReader<Event, State> {
      */
     long replayEndsAtIndex;
 
-    /** The remote leader whose classes write the next entries; empty if unknown. */
-    Optional<NodeId> leader = Optional.empty();
-
     private final StateMachine<?, Event, State> machine;
     private final EntityAddressing entities;
     private final Consumer<Omission> omissionListener;
     private final Input entry = new Input();
-    private VersionListener<Omission> eventListener = listener(this::onOtherEventVersion, this::comparesEvent);
-    private final VersionListener<Omission> wholeStateListener = eventListener.forWholeState();
+    private final VersionListener eventListener = listener(this::onOtherEventVersion, this::comparesEvent);
 
     /** Null unless the log is shared. */
     private final @Nullable Parts<State> shared;
-
-    /** The part of a shared log whose data is being read, if any. */
-    private @Nullable String part;
 
     private long eventIndex;
     private long eventTerm;
@@ -92,10 +84,6 @@ final class LogEventReader<Event, State> {
         this.codec = codec;
         this.omissionListener = omissionListener;
         this.shared = machine.parts();
-    }
-
-    void expectWholeStates() {
-        eventListener = wholeStateListener;
     }
 
     /** Starts to read the entry of a command, and returns its header. */
@@ -147,10 +135,7 @@ final class LogEventReader<Event, State> {
         try {
             return Optional.of((Event) codec.read(entry, writtenAs.schemas(), eventListener));
         } catch (CodecException e) {
-            // A class that a running leader knows indicates a rolling update: then this node should not lead.
-            boolean isFromNewerLeader = e.unknown().isPresent() && atIndex > replayEndsAtIndex;
-            Optional<Object> placeholder =
-                    isFromNewerLeader ? Optional.empty() : placeholder(entry, start, writtenAs.schemas());
+            Optional<Object> placeholder = placeholder(entry, start, writtenAs.schemas());
             if (placeholder.isEmpty()) {
                 skip(Extent.EVENTS, unknownIn(e, atIndex));
             }
@@ -173,7 +158,7 @@ final class LogEventReader<Event, State> {
         input.setPosition(event.length);
         Optional<Object> outline = placeholder(input, 0, writtenAs);
         try {
-            return outline.isPresent() ? outline.get() : codec.read(new Input(event), writtenAs, _ -> {});
+            return outline.isPresent() ? outline.get() : codec.read(new Input(event), writtenAs, ReadMode.PLAIN);
         } catch (CodecException _) {
             return null; // An event that erases data has no value of the application.
         }
@@ -189,33 +174,13 @@ final class LogEventReader<Event, State> {
     /** An event of a newer release fails only its entity, because a replica that skipped it could serve no part. */
     private Object decodeOfPart(String ofPart, Input from, ClassShapes writtenAs) throws CodecException {
         int start = from.position();
-        part = ofPart;
+
         try {
-            return codec.read(
-                    from,
-                    writtenAs,
-                    Objects.requireNonNull(shared).mayLogStates(ofPart) ? wholeStateListener : eventListener);
+            return codec.read(from, writtenAs, eventListener);
         } catch (CodecException e) {
             return placeholder(from, start, writtenAs)
                     .orElseThrow(() -> new CodecException(ofPart + ": " + e.getMessage(), e));
-        } finally {
-            part = null;
         }
-    }
-
-    /** Returns the {@link #stateListener} for one part of a shared log. */
-    VersionListener<Omission> stateListenerOf(String ofPart) {
-        return new VersionListener<>() {
-            @Override
-            public void accept(Omission omission) {
-                skip(Extent.PARTS, omission, ofPart);
-            }
-
-            @Override
-            public void onOtherVersion(String className, boolean isNewer) {
-                stateListener.onOtherVersion(className, isNewer);
-            }
-        };
     }
 
     /** Offers the state machine the unreadable value between {@code start} and the position of {@code from}. */
@@ -250,16 +215,11 @@ final class LogEventReader<Event, State> {
         return machine.store() == null;
     }
 
-    private VersionListener<Omission> listener(BiConsumer<String, Boolean> otherVersions, BooleanSupplier compares) {
-        return new VersionListener<>() {
+    private VersionListener listener(BiConsumer<String, Boolean> otherVersions, BooleanSupplier compares) {
+        return new VersionListener() {
             @Override
             public boolean comparesValues() {
                 return compares.getAsBoolean();
-            }
-
-            @Override
-            public void accept(Omission omission) {
-                skip(Extent.PARTS, omission);
             }
 
             @Override
@@ -270,11 +230,7 @@ final class LogEventReader<Event, State> {
     }
 
     void skip(Extent extent, Omission omission) {
-        skip(extent, omission, part);
-    }
-
-    private void skip(Extent extent, Omission omission, @Nullable String ofPart) {
-        if (skipped.record(extent, omission, leader, ofPart)) {
+        if (skipped.record(extent, omission)) {
             omissionListener.accept(omission);
         }
     }
@@ -312,7 +268,7 @@ final class LogEventReader<Event, State> {
         int start = events.position();
         Optional<Object> event;
         try {
-            event = Optional.of(reader.read(events, writtenAs, _ -> {}));
+            event = Optional.of(reader.read(events, writtenAs, ReadMode.PLAIN));
         } catch (CodecException _) {
             event = placeholder(events, start, writtenAs);
         }

@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.ClassShapes;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.store.SnapshotBytes;
@@ -19,14 +18,14 @@ public final class OpenedSnapshot {
     final SnapshotCodec.Opened header;
     final Object state;
     final List<ClassShapes> schemasOnDisk;
-    final VersionDifferences<Omission> differences;
+    final VersionDifferences differences;
     private final boolean isConverted;
 
     private OpenedSnapshot(
             SnapshotCodec.Opened header,
             Object state,
             List<ClassShapes> schemasOnDisk,
-            VersionDifferences<Omission> differences,
+            VersionDifferences differences,
             boolean isConverted) {
         this.header = header;
         this.state = state;
@@ -52,7 +51,7 @@ public final class OpenedSnapshot {
             if (manifest.isEmpty() && !store.usesDisk()) {
                 return null;
             }
-            VersionDifferences<Omission> differences = new VersionDifferences<>();
+            VersionDifferences differences = new VersionDifferences();
             Object value = layout.readState(header, roomCheck, differences);
             List<ClassShapes> onDisk = SnapshotCodec.schemasOnDisk(value);
             // Each part of a shared log requests a snapshot for itself.

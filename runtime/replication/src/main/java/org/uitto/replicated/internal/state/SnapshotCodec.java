@@ -11,14 +11,13 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.util.ByteString;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.internal.CanonicalForm;
 import org.uitto.kryo.internal.release.ClassVersions;
+import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.SnapshotChecksum;
 import org.uitto.log.store.SnapshotBytes;
@@ -219,16 +218,16 @@ public final class SnapshotCodec {
      * Reads the state.
      *
      * @param roomCheck throws if the heap is exhausted
-     * @param omissions receives the data that this node's classes cannot represent
+     *
      * @throws UncheckedIOException if the disk fails
      */
-    Object readState(Opened opened, Runnable roomCheck, Consumer<Omission> omissions) throws CodecException {
+    Object readState(Opened opened, Runnable roomCheck, ReadMode mode) throws CodecException {
         opened.metadata().get(EntryMetadata.CLASS_VERSIONS).ifPresent(versions()::restore);
         if (opened.writer().serializerId() == PartFrame.SERIALIZER_ID) {
             return SharedStateCodec.read(opened.bytes(), opened.stateOffset(), codec);
         }
         byte[] schemas = opened.metadata().get(EntryMetadata.CLASS_SCHEMAS).orElse(new byte[0]);
         ClassShapes writtenAs = codec.readSchemas(schemas, 0, schemas.length);
-        return states.readChunked(opened.writer(), opened.state(roomCheck), opened.stateBytes(), writtenAs, omissions);
+        return states.readChunked(opened.writer(), opened.state(roomCheck), opened.stateBytes(), writtenAs, mode);
     }
 }

@@ -217,12 +217,11 @@ public final class Snapshotter implements SnapshotControl {
                 isForced = true;
                 return;
             }
-            if (applied.skipped().isLostInSnapshot()) {
+            if (applied.skipped().isBehind()) {
                 context.getLog()
                         .error(
                                 "Snapshots were postponed because this node runs older application classes, which lack {}. The log has reached {} bytes, so it takes a snapshot"
-                                        + " without that data. Update this node; it then copies the complete"
-                                        + " state from a peer. If the data is of a removed field, declare that with @Removed.",
+                                        + " without that data. Update this node; it then copies the complete state from a peer.",
                                 applied.skipped(),
                                 bytesSinceSnapshot);
             }
@@ -232,12 +231,12 @@ public final class Snapshotter implements SnapshotControl {
 
     /**
      * Returns whether the log must be kept, because it has data that the state lacks until this node is updated. For
-     * skipped fields and events, and for a rollback, the log is kept only up to a limit.
+     * skipped events, and for a rollback, the log is kept only up to a limit.
      */
     private boolean isLogNeeded() {
         boolean isForRollback = isPostponed && !hasTakenAny && !isHeapFull && !isAfterRelease();
         return applied.skipped().isStateless()
-                || ((isForRollback || applied.skipped().isLostInSnapshot())
+                || ((isForRollback || applied.skipped().isBehind())
                         && (bytesSinceSnapshot - thresholdBytes()) / SKIPPED_DATA_LOG_FACTOR
                                 < settings.snapshotAfterBytes());
     }
@@ -325,7 +324,7 @@ public final class Snapshotter implements SnapshotControl {
             replyTo.tell(outcome(SnapshotOutcome.Result.FAILED, error));
         } else if (isInProgress() || requester.isPresent()) {
             replyTo.tell(outcome(SnapshotOutcome.Result.UNDER_WAY, Optional.empty()));
-        } else if (applied.skipped().isLostInSnapshot()) {
+        } else if (applied.skipped().isBehind()) {
             replyTo.tell(
                     outcome(
                             SnapshotOutcome.Result.FAILED,
@@ -415,8 +414,7 @@ public final class Snapshotter implements SnapshotControl {
 
         EntryMetadata otherMetadata = metadataOfLog();
         Erasures erasures = applied.erasures();
-        List<Omission> skipped =
-                applied.skipped().isLostInSnapshot() ? applied.skipped().all() : List.of();
+        List<Omission> skipped = applied.skipped().all();
         Set<ClassSchema> used = applied.storedSchemas();
         RemovedFields removedFields = applied.removedFields();
         GroupClasses classes = applied.classes();

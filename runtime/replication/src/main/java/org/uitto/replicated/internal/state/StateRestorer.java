@@ -55,18 +55,13 @@ public final class StateRestorer<State> {
         applied.storeVersions();
         return reader.skipped.isBehind()
                 ? Optional.empty()
-                : Optional.of(new InheritedState(
-                        applied.state, reader.skipped.all(), applied.origin, applied.classes.names()));
+                : Optional.of(new InheritedState(applied.state, applied.origin, applied.classes.names()));
     }
 
-    /**
-     * Takes over what is known about an inherited state. While it lacks fields, this replica takes no snapshot, so the
-     * other group keeps them.
-     */
+    /** Takes over what is known about an inherited state. */
     public void inheritMetadata(InheritedState inherited) {
         applied.origin = inherited.origin();
         inherited.classNames().forEach(applied.classes::restore);
-        inherited.skipped().forEach(omission -> reader.skip(Extent.PARTS, omission));
     }
 
     /** Replaces the empty state with one that the group has inherited. No entry may have been applied. */
@@ -148,12 +143,13 @@ public final class StateRestorer<State> {
         for (MissingData missing : RemovedFields.missingFrom(metadata)) {
             Omission omission = missing.stored();
             if (applied.removedFields.isNeeded(omission)) {
-                reader.skipped.record(Extent.SNAPSHOT, omission, Optional.empty());
+                reader.skipped.record(Extent.SNAPSHOT, omission);
             } else if (missing.isRemovedField() || codec.isDeclaredRemoved(omission)) {
                 applied.removedFields.onRestored(missing);
+            } else if (omission.part().isEmpty()) {
+                reader.skip(Extent.EVENTS, omission); // It lacks the events of an unknown class.
             } else {
-                // An unknown class means that whole events are missing.
-                reader.skip(omission.part().isEmpty() ? Extent.EVENTS : Extent.PARTS, omission);
+                reader.skipped.record(Extent.SNAPSHOT, omission); // Uitto 0.8 has skipped the values of a field.
             }
         }
     }

@@ -19,7 +19,6 @@ import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonTypeIdResolver;
 import com.fasterxml.jackson.databind.jsontype.impl.TypeIdResolverBase;
 import com.typesafe.config.ConfigFactory;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,10 +33,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.Removed;
 import org.uitto.kryo.UnreadableBytesException;
-import org.uitto.kryo.internal.release.MessageListener;
+import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
 /** Reads the commands and replies that other releases of a Jackson class write. */
@@ -183,7 +181,6 @@ class JacksonMessagesTest {
     }
 
     private final ValueCodec codec = new ValueCodec(KIT.system());
-    private final List<String> skipped = new ArrayList<>();
 
     @AfterAll
     static void stop() {
@@ -219,6 +216,10 @@ class JacksonMessagesTest {
         Ticket    | {'seat':{'class':'2','amount':5}} | lacks cents
         Ticket    | {'fare':{'child':{'price':5}}} | lacks cents
         Ticket    | {'seat':{'class':'First','tip':5}} | lacks cents
+        Sparse  | {'cents':5,'fee':1,'tags':[]} | unknown property fee
+        Tipped  | {'fee':1} | unknown property fee
+        Deposit | {'cents':5,'fee':1} | unknown property fee
+        Order   | {'amount':5,'fee':1,'note':'a','total':6} | unknown property note
         Deposit#2 | {'cents':5} | no JacksonMigration
         Note#2    | {'text':'a'} | no JacksonMigration
         """)
@@ -230,32 +231,26 @@ class JacksonMessagesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-        Deposit | {} | []
-        Sparse  | {'cents':5,'fee':1,'tags':[]} | [fee]
-        AnyCase | {'CENTS':5} | []
-        Tipped  | {'fee':1} | [fee]
-        Deposit | {'fee':0,'note':null} | []
-        Deposit | {'cents':5,'fee':1} | [fee]
-        Order   | {'amount':5,'tip':1,'total':6} | []
-        Order   | {'amount':5,'fee':1,'note':'a','total':6} | [note]
-        Card    | {'type':'card'} | []
-        Ticket  | {'fare':{'age':3,'price':5}} | []
-        Ticket  | {'seat':{'class':'1','amount':5,'tip':1}} | []
-        Ticket  | {'seat':{'class':'1','tip':1,'replyTo':'pekko://JacksonMessagesTest/deadLetters'}} | []
-        Delivery | {'parcel':{'box':{'size':5}}} | []
-        Delivery | {'route':{'road':'a','toll':5}} | []
-        Basket  | {'order':{'amount':5,'tip':1},'credit':{'cents':2}} | []
-        Split   | {'type':'split','parts':{'a':[{'type':'split','parts':{'b':[{'type':'cash','tip':1}]}}]}} | []
-        Split   | {'type':'split','parts':{'a':[{'type':'card'},{'type':'split'}]}} | []
+        Deposit | {}
+        AnyCase | {'CENTS':5}
+        Deposit | {'fee':0,'note':null}
+        Order   | {'amount':5,'tip':1,'total':6}
+        Card    | {'type':'card'}
+        Ticket  | {'fare':{'age':3,'price':5}}
+        Ticket  | {'seat':{'class':'1','amount':5,'tip':1}}
+        Ticket  | {'seat':{'class':'1','tip':1,'replyTo':'pekko://JacksonMessagesTest/deadLetters'}}
+        Delivery | {'parcel':{'box':{'size':5}}}
+        Delivery | {'route':{'road':'a','toll':5}}
+        Basket  | {'order':{'amount':5,'tip':1},'credit':{'cents':2}}
+        Split   | {'type':'split','parts':{'a':[{'type':'split','parts':{'b':[{'type':'cash','tip':1}]}}]}}
+        Split   | {'type':'split','parts':{'a':[{'type':'card'},{'type':'split'}]}}
         """)
-    void readsOtherMessagesAsPekkoDoesAndReportsWhatItSkips(String type, String json, String expected)
-            throws Exception {
+    void readsOtherMessagesAsPekkoDoes(String type, String json) throws Exception {
         Object ofPekko = SerializationExtension.get(KIT.system())
                 .deserialize(bytesOf(json), JACKSON_JSON, manifestOf(type))
                 .get();
 
         assertEquals(ofPekko, read(type, json));
-        assertEquals(expected, skipped.toString());
     }
 
     @Test
@@ -263,7 +258,6 @@ class JacksonMessagesTest {
         Flat flat = (Flat) read("Flat", "{'order.cents':5,'order.tip':1}");
 
         assertEquals(new Order(5, 0), flat.order);
-        assertEquals(List.of(), skipped);
     }
 
     @Test
@@ -290,9 +284,8 @@ class JacksonMessagesTest {
     }
 
     private Object read(String type, String json) throws UnreadableBytesException {
-        MessageListener<Omission> listener =
-                omission -> skipped.add(omission.text().replaceFirst(" of .*", ""));
-        return codec.deserialized(JACKSON_JSON, manifestOf(type), bytesOf(json), listener);
+
+        return codec.deserialized(JACKSON_JSON, manifestOf(type), bytesOf(json), ReadMode.MESSAGE);
     }
 
     private static String manifestOf(String type) {

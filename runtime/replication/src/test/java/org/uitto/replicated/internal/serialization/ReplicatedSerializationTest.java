@@ -85,6 +85,8 @@ import org.uitto.replicated.internal.protocol.StateComparisonMessage.ReleaseRepo
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.SnapshotOffer;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.SnapshotRequest;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.StateChecksum;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.UseQuery;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.UseReply;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.Verdict;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.ViewReport;
 import org.uitto.replicated.internal.protocol.StateOffer;
@@ -417,6 +419,14 @@ class ReplicatedSerializationTest {
                         new Comparison(new ReleaseReport(HERE, 7, 300, StateOffer.NONE, true)),
                         162,
                         "06" + here + "0700000000000000" + "ac02" + "ffffffffffffffff7f" + "01"),
+                Arguments.of(
+                        new Comparison(new UseQuery(HERE, 7, 2, 300, List.of(ByteString.fromInts(9)))),
+                        162,
+                        "08" + here + "0700000000000000" + "02ac02" + "010109"),
+                Arguments.of(
+                        new Comparison(new UseReply(HERE, 7, 2, "", 300, true)),
+                        162,
+                        "09" + here + "0700000000000000" + "0281ac0201"),
                 Arguments.of(new Comparison(new SnapshotRequest(HERE, 300)), 162, "03" + here + "ac02"),
                 Arguments.of(
                         new Comparison(new SnapshotOffer(

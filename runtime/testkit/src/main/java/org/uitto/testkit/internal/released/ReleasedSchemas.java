@@ -5,6 +5,7 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import com.typesafe.config.ConfigException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -22,9 +23,11 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.internal.RecordAnalysis;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.ConstantNames;
 import org.uitto.kryo.internal.schema.FieldMatching;
+import org.uitto.kryo.internal.schema.FieldSchema;
 import org.uitto.kryo.internal.schema.Incompatibility;
 import org.uitto.kryo.internal.schema.RegisteredType;
 
@@ -146,11 +149,8 @@ public final class ReleasedSchemas {
             ClassSchema own = codec.describe(line.schema.id());
             if (own != null) {
                 narrowedFields(line, own, ofKryo).forEach(text -> problems.add("Line " + line.number + ": " + text));
+                changedConstants(line, own).forEach(text -> problems.add("Line " + line.number + ": " + text));
                 refusedDefaults(line, own).ifPresent(text -> problems.add("Line " + line.number + ": " + text));
-            }
-            if (own != null && own.version() < line.schema.version()) { // A node accepts that, for a rollback.
-                problems.add("Line " + line.number + ": " + line.name + " was released with version "
-                        + line.schema.version() + ". Keep its @SchemaVersion, with at least that value.");
             }
         }
         return problems;
@@ -165,6 +165,28 @@ public final class ReleasedSchemas {
         return addedFields.problemOf(
                 Objects.requireNonNull(codec.registrations().byId(own.id())).type(),
                 component -> added.contains(component.getName()));
+    }
+
+    /** A release without a field drops its constant, and relies on the class to restore it. */
+    private List<String> changedConstants(KryoLine line, ClassSchema own) {
+        Class<?> type =
+                Objects.requireNonNull(codec.registrations().byId(own.id())).type();
+        FieldMatching matching = new FieldMatching(own, line.schema);
+        List<String> problems = new ArrayList<>();
+        for (int i = 0; i < line.schema.parts().size(); i++) {
+            byte[] released = line.schema.constantOf(line.schema.parts().get(i)).orElse(null);
+            if (released != null && matching.target(i) != FieldMatching.NONE) {
+                FieldSchema field = own.parts().get(matching.target(i));
+                if (own.constantOf(field)
+                        .map(constant -> !Arrays.equals(constant, released))
+                        .orElseGet(() -> type.isRecord() && RecordAnalysis.keepsComponents(type))) {
+                    problems.add("The default of " + field.name() + " in " + line.name
+                            + " has changed, so data without that field would get another value. Restore the constant,"
+                            + " and pass the new value where you create the object.");
+                }
+            }
+        }
+        return problems;
     }
 
     /** Returns the ids of the deleted classes that only removed fields have held. A schema does not name those in an array or a sealed family. */

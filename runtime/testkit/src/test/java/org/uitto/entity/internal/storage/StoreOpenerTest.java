@@ -77,6 +77,6 @@ class StoreOpenerTest {
                 setup,
                 _ -> false,
                 _ -> noViews,
-                new VersionDifferences<>());
+                new VersionDifferences());
     }
 }

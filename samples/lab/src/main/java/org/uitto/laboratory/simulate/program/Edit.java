@@ -12,7 +12,7 @@ enum Edit {
     REMOVE_MIGRATION,
     /** The rollback of an undeclared migration needs {@code @NotMigrated} for data from before the new field. */
     DECLARE_NOT_MIGRATED,
-    /** The rollback of a declared migration writes durable states only with the higher {@code @SchemaVersion}. */
+    /** The rollback of a declared migration needs the higher {@code @SchemaVersion}. */
     KEEP_VERSION,
     REMOVE_JDK_FIELD,
     CLASS_TO_RECORD,

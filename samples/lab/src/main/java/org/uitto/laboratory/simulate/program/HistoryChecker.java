@@ -307,16 +307,11 @@ final class HistoryChecker {
                 program.has(Feature.STASH) && (request.attemptCount > 1 || request.sharesKey);
             case ReplicationException.Rejected _ ->
                 switch (ErrorCode.of(failure)) {
-                    case HANDLER_FAILED ->
-                        kind == Kind.FAIL || breaksView(request) || meetsRemovedField(request, failure);
+                    case HANDLER_FAILED -> kind == Kind.FAIL || breaksView(request);
                     case UNIQUE_UNDECLARED -> program.has(Operation.UPDATE);
                     case STASH_FULL -> program.has(Feature.STASH);
                     case STASH_DROPPED -> mayDropStash(request);
-                    case INCOMPLETE_STATE -> request.mayMeetOlderRelease;
-                    case OUTDATED_VERSION -> program.mayWriteOlderVersion();
-                    case NOT_SERIALIZABLE -> request.mayMeetRemovedField;
-                    // The failure of a read has no code.
-                    case OTHER -> kind == Kind.GET && meetsRemovedField(request, failure);
+                    case UNREADABLE_ENTITY -> request.mayBeUnreadable;
                     default -> false;
                 };
             default -> {
@@ -324,12 +319,6 @@ final class HistoryChecker {
                 yield mayLoseReply && (failure instanceof TimeoutException || failure instanceof ReplicationException);
             }
         };
-    }
-
-    /** An older leader has failed the entity, whose state a newer one has logged without a field. */
-    private static boolean meetsRemovedField(Request request, Throwable failure) {
-        return request.mayMeetRemovedField
-                && String.valueOf(failure.getMessage()).contains("A release has removed");
     }
 
     private static boolean breaksView(Request request) {

@@ -126,11 +126,6 @@ record Program(Style style, StateKind state, Set<Feature> features, List<String>
         return style == Style.DURABLE_STATE || has(Operation.REBUILD) || has(Operation.IMPORT);
     }
 
-    /** Returns whether a release may write a durable state with an older {@code @SchemaVersion} than a stored one. */
-    boolean mayWriteOlderVersion() {
-        return has(Operation.UPDATE) && style == Style.DURABLE_STATE && has(Feature.DECLARED_VERSIONS);
-    }
-
     /** Adds unique constraints, unless an operation needs several groups. */
     Program withUniqueKeys() {
         Set<Feature> all = EnumSet.of(Feature.UNIQUE);

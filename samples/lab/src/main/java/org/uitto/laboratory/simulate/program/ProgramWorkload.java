@@ -45,6 +45,7 @@ import org.uitto.laboratory.simulate.program.Program.Feature;
 import org.uitto.laboratory.simulate.program.Values.Kind;
 import org.uitto.laboratory.simulate.program.Values.View;
 import org.uitto.replicated.MessageStatus;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.testkit.SeededRandom;
 import org.uitto.testkit.internal.cluster.DetectedBug;
 import org.uitto.testkit.internal.cluster.SimulatedProcess;
@@ -192,18 +193,13 @@ public final class ProgramWorkload implements Workload {
 
     /** Sends commands of one kind until one has a reply. */
     private View awaitReply(EntityProcess sender, String entityId, Kind kind) {
-        return awaitReplyOr(_ -> false, sender, entityId, kind).orElseThrow();
-    }
 
-    /** Like {@link #awaitReply}, but returns nothing as soon as a command has a refusal that will last. */
-    private Optional<View> awaitReplyOr(
-            Predicate<Request> isRefused, EntityProcess sender, String entityId, Kind kind) {
         long endNanos = world.nowNanos() + EntityCluster.LIMIT.toNanos();
         while (true) {
             Request request = client.send(sender, entityId, kind);
             world.runUntil(() -> !request.isInProgress(), EntityCluster.LIMIT);
-            if (request.view().isPresent() || isRefused.test(request)) {
-                return request.view();
+            if (request.view().isPresent()) {
+                return request.view().get();
             }
             HistoryChecker.require(world.nowNanos() < endNanos, "An entity is unavailable", request);
             world.runFor(Duration.ofSeconds(1));
@@ -232,46 +228,26 @@ public final class ProgramWorkload implements Workload {
         }
         sentSinceCheck = Math.min(sentSinceCheck, MAX_REQUESTS_PER_CHECK / 2);
         rollouts.deployNext();
-        if (Release.of(operator().process().system()).has(Edit.OMIT_ANNOUNCEMENT)) {
-            client.requests.forEach(request -> request.mayMeetRemovedField = true);
-        }
-        long startNanos = world.nowNanos();
-        rollouts.mayRollBackDuringSplit(() -> checkOlderRelease(startNanos));
-        rollouts.mayRollBackBesideBusyTypes(() -> checkOlderRelease(startNanos));
-        if (program.style() == Program.Style.DURABLE_STATE && world.nowNanos() > startNanos) {
-            client.requests.forEach(request ->
-                    request.mayMeetOlderRelease |= request.isInProgress() || request.failedNanos >= startNanos);
-        }
+        rollouts.mayRollBackDuringSplit(this::sendToOlderRelease);
+        rollouts.mayRollBackBesideBusyTypes(this::sendToOlderRelease);
         return CompletableFuture.completedFuture(true);
     }
 
-    /** A release that skips a field serves all entities, but must not replace a durable state that has a value in it. */
-    private void checkOlderRelease(long rollbackNanos) {
-        Predicate<Request> isRefused = request -> unique.isRefusedAsUndeclared(operator(), request);
+    /** Reads and changes each entity after a forced rollback. The model later shows whether that release has read or kept only a part of one. */
+    private void sendToOlderRelease() {
         for (String id : client.entityIds) {
-            if (awaitReplyOr(isRefused, operator(), id, Kind.GET).isEmpty()) {
-                cluster.count("UNIQUE: SENDER AHEAD OF ALL NODES");
-                return;
+            for (Kind kind : List.of(Kind.GET, Kind.ADD)) {
+                Request request = client.send(operator(), id, kind);
+                world.runUntil(() -> !request.isInProgress(), EntityCluster.LIMIT);
+                if (unique.isRefusedAsUndeclared(operator(), request)) {
+                    cluster.count("UNIQUE: SENDER AHEAD OF ALL NODES");
+                    return;
+                } else if (request.failures.stream()
+                        .anyMatch(each -> ErrorCode.of(each) == ErrorCode.UNREADABLE_ENTITY)) {
+                    cluster.count("OUTCOME: NEWER FIELD KEPT");
+                }
             }
         }
-        for (String id : program.style() == Program.Style.DURABLE_STATE ? client.entityIds : List.<String>of()) {
-            if (awaitReplyOr(isRefused, operator(), id, Kind.GET)
-                    .filter(state -> state.sum() != 0 && !state.isPaused() && !mayBeCreatedAfter(rollbackNanos, state))
-                    .isPresent()) {
-                Request write = client.send(operator(), id, Kind.ADD);
-                world.runUntil(() -> !write.isInProgress(), EntityCluster.LIMIT);
-                HistoryChecker.require(!write.isConfirmed(), "An older release has overwritten a field", write);
-                cluster.count("OUTCOME: NEWER FIELD KEPT");
-            }
-        }
-    }
-
-    /** The older release creates entities, whose states then have no value in the field. */
-    private boolean mayBeCreatedAfter(long nanos, View state) {
-        return !state.items().isEmpty()
-                && client.requests.stream()
-                        .anyMatch(request -> request.repliedNanos > nanos
-                                && request.action.items().contains(state.items().getFirst()));
     }
 
     /** A wrong clock lets keys expire. The model cannot explain the events of a leader whose state is corrupt. */
@@ -381,6 +357,9 @@ public final class ProgramWorkload implements Workload {
         HistoryChecker history =
                 new HistoryChecker(program, cluster.isFailureFree(), client.requests, client.deleted, erasedNanos);
         views.models = history.models;
+        client.requests.forEach(
+                request -> request.mayBeUnreadable = rollouts.mayRefuse(request.sentNanos, request.failedNanos));
+        transactions.calls.forEach(call -> call.mayBeUnreadable = rollouts.mayRefuse(call.sentNanos, call.endedNanos));
         history.check(events, states);
         if (cluster.setup().isShared()) {
             RecordModel records = new RecordModel(transactions.calls, types.records.stream());

@@ -83,9 +83,7 @@ public final class Release {
                         "Sum",
                         sumVersion(),
                         "Alarm",
-                        program.logsStates() && !has(Edit.REMOVE_JDK_FIELD) && !has(Edit.OMIT_ANNOUNCEMENT)
-                                ? 3
-                                : version(Edit.REMOVE_JDK_FIELD),
+                        announcesRemovals(program, edits) ? 3 : version(Edit.REMOVE_JDK_FIELD),
                         "Last",
                         version(Edit.RENAME_FIELD),
                         "Pair",
@@ -113,6 +111,13 @@ public final class Release {
             return has(Edit.FILL_FIELD) ? version + 2 : version == 2 && has(Edit.KEEP_VERSION) ? 0 : version;
         }
         return version == 2 && has(Edit.DECLARE_NOT_MIGRATED) ? 7 : version;
+    }
+
+    /** Returns whether a release still has the field of {@link Edit#REMOVE_JDK_FIELD}, and lists it as removed. */
+    static boolean announcesRemovals(Program program, Set<Edit> edits) {
+        return program.logsStates()
+                && !edits.contains(Edit.REMOVE_JDK_FIELD)
+                && !edits.contains(Edit.OMIT_ANNOUNCEMENT);
     }
 
     static Release of(ActorSystem<?> system) {

@@ -46,11 +46,8 @@ final class Request {
     /** Whether a crash or a pause of its sender may explain a timeout. */
     boolean isAbandoned;
 
-    /** Whether a leader that skips a field of durable states may have handled it. */
-    boolean mayMeetOlderRelease;
-
-    /** Whether an older leader may reject it, because a newer one has logged the state without a field. */
-    boolean mayMeetRemovedField;
+    /** Whether the {@link ReleaseSpecification} allows its refusal. */
+    boolean mayBeUnreadable;
 
     /** Whether it has timed out without an effect, which only a duplicate key can explain. */
     boolean hasLostRejection;

@@ -51,6 +51,7 @@ final class Rollouts {
     private final Consumer<Boolean> onStep;
 
     private final Program program;
+    private final ReleaseSpecification specification;
     private final EntityCluster cluster;
     private final OperatorCommands commands;
     private final SeededRandom random;
@@ -78,6 +79,11 @@ final class Rollouts {
         this.types = types;
         this.sharedLog = new SharedLogRollouts(cluster, types);
         systems.put(current(), cluster.system());
+        this.specification = new ReleaseSpecification(
+                program,
+                !cluster.setup().hasFaults() && cluster.setup().actionCount() == 0 && !program.has(Operation.UPGRADE),
+                cluster.nodes(),
+                current());
     }
 
     /** It has some edits already, so that a short run reaches the later ones. */
@@ -103,6 +109,15 @@ final class Rollouts {
     /** Returns false for a node to which a load balancer sends no requests. */
     boolean mayServe(EntityProcess process) {
         return !refusedCanary.equals(Optional.of(process.process().id()));
+    }
+
+    /** Returns whether a request that was in progress during these times may have been refused as unreadable. */
+    boolean mayRefuse(long startNanos, long endNanos) {
+        return specification.mayRefuse(startNanos, endNanos, cluster.world().nowNanos());
+    }
+
+    private void setRollingBack(boolean rollsBack) {
+        specification.setRollingBack(rollsBack, cluster.world().nowNanos());
     }
 
     /** Returns whether a release may run on states in which a later one has filled or removed a field.  */
@@ -191,8 +206,11 @@ final class Rollouts {
                     && !cluster.setup().hasFaults()
                     && cluster.setup().members().size() > 2
                     && !program.has(Operation.MOVE);
-            Edit declaration = needsVersion() ? Edit.KEEP_VERSION : Edit.DECLARE_NOT_MIGRATED;
-            if (fills && (needsVersion() || needsNotMigrated()) && before.add(declaration)) {
+            setRollingBack(!hasCompletePeer);
+            boolean needsVersion =
+                    !hasCompletePeer && program.has(Feature.DECLARED_VERSIONS) && !program.has(Feature.JACKSON);
+            Edit declaration = needsVersion ? Edit.KEEP_VERSION : Edit.DECLARE_NOT_MIGRATED;
+            if (fills && (needsVersion || needsNotMigrated()) && before.add(declaration)) {
                 cluster.count("RELEASE: " + declaration);
                 updated = Stream.concat(updated.stream(), machines.stream())
                         .distinct()
@@ -208,6 +226,7 @@ final class Rollouts {
                 awaitEqualReplicas();
                 cluster.clients().setIdle(false);
             }
+            setRollingBack(false);
             types.checkService();
         }
         if (plan == null) {
@@ -219,12 +238,6 @@ final class Rollouts {
     /** Draws a choice. A run with a plan makes it only if that is one of {@code plans}. */
     private boolean chooses(double probability, ReleasePlan... plans) {
         return plan == null ? random.chance(probability) : List.of(plans).contains(plan);
-    }
-
-    private boolean needsVersion() {
-        return program.style() == Program.Style.DURABLE_STATE
-                && program.has(Feature.DECLARED_VERSIONS)
-                && !program.has(Feature.JACKSON);
     }
 
     /** Returns whether Kryo may have stored states without the field that an undeclared migration fills. */
@@ -258,13 +271,12 @@ final class Rollouts {
         }
     }
 
-    /** May run classes that skip the values of a field from the cut of a split on, and then returns to the current release. */
+    /** May run classes that lack a field with values from the cut of a split on, and then returns to the current release. */
     void mayRollBackDuringSplit(Runnable serviceCheck) {
         Set<Edit> release = current();
-        // With a short log, these classes would soon give up the values.
+
         if (!hasFilledField(release)
                 || cluster.setup().hasFaults()
-                || cluster.setup().snapshotAfterBytes() < Long.MAX_VALUE
                 || !program.has(Operation.SPLIT)
                 || cluster.setup().isShared()) {
             return;
@@ -288,15 +300,18 @@ final class Rollouts {
                         TIMEOUT);
         Set<Edit> older = current();
         MIGRATION.forEach(older::remove);
+        older.remove(Edit.KEEP_VERSION);
+        setRollingBack(true);
         cluster.nodes().forEach(node -> restart(node, older));
         serviceCheck.run();
         cluster.nodes().forEach(node -> restart(node, release));
+        setRollingBack(false);
         cluster.await(
                 "A split did not finish after a rollback", () -> pending.get().isEmpty(), pending);
         cluster.clients().setIdle(false);
     }
 
-    /** Runs classes that skip the values of a field while the other types write, and then the current release again. */
+    /** Runs classes that lack a field with values while the other types write, and then the current release again. */
     void mayRollBackBesideBusyTypes(Runnable serviceCheck) {
         Set<Edit> release = current();
         if (!cluster.setup().isShared() || !hasFilledField(release)) {
@@ -309,6 +324,8 @@ final class Rollouts {
         forEachReplica(this::awaitSnapshot);
         Set<Edit> older = current();
         MIGRATION.forEach(older::remove);
+        older.remove(Edit.KEEP_VERSION);
+        setRollingBack(true);
         for (int start = 0; start < 2; start++) { // The second reads what the first has carried.
             cluster.nodes().forEach(node -> restart(node, older));
             serviceCheck.run();
@@ -318,11 +335,12 @@ final class Rollouts {
             }
         }
         cluster.nodes().forEach(node -> restart(node, release));
+        setRollingBack(false);
         types.checkService();
         cluster.clients().setIdle(false);
     }
 
-    /** Returns whether the classes before {@link #MIGRATION} can run on the data of a release, and skip its values. */
+    /** Returns whether the classes before {@link #MIGRATION} lack a field that has values in a release. */
     private boolean hasFilledField(Set<Edit> release) {
         return release.contains(Edit.FILL_FIELD)
                 && !release.contains(Edit.REMOVE_MIGRATION)
@@ -445,6 +463,9 @@ final class Rollouts {
 
     private void restart(NodeId machine, Set<Edit> release) {
         cluster.world().trace().add(machine + " gets " + release);
+        if (cluster.nodes().contains(machine)) {
+            specification.onDeployed(machine, release, cluster.world().nowNanos());
+        }
         cluster.update(machine, systemOf(release));
         cluster.restart(machine);
     }

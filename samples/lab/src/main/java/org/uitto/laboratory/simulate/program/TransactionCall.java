@@ -73,6 +73,9 @@ final class TransactionCall {
     /** Whether a move may have had the type outside its log during a call. */
     boolean mayBeOutsideLog;
 
+    /** Whether the {@link ReleaseSpecification} allows its refusal. */
+    boolean mayBeUnreadable;
+
     /** Only a transaction with a key is called again. */
     int callCount;
 

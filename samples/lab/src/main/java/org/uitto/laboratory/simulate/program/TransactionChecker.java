@@ -353,8 +353,7 @@ final class TransactionChecker {
                                                         ? kinds.size()
                                                         : Collections.frequency(kinds, Kind.SEND))
                                                 > 1);
-                    case OUTDATED_VERSION -> program.mayWriteOlderVersion();
-                    case INCOMPLETE_STATE, NOT_SERIALIZABLE -> hasUpdates && program.logsStates();
+                    case UNREADABLE_ENTITY -> call.mayBeUnreadable;
                     default -> false;
                 };
             default ->

@@ -146,13 +146,12 @@ class HistoryCheckerTest {
     }
 
     @Test
-    void acceptsAnOlderLeadersRejectionOnlyForARemovedField() {
+    void acceptsAnUnreadableEntityOnlyIfTheSpecificationPredictsIt() {
         Request add = send(Kind.ADD);
-        add.failures.add(
-                ErrorCode.HANDLER_FAILED.attachTo(new ReplicationException.Rejected("A release has removed a field")));
+        add.failures.add(ErrorCode.UNREADABLE_ENTITY.attachTo(new ReplicationException.Rejected("any text")));
 
         assertViolation("A command failed");
-        add.mayMeetRemovedField = true;
+        add.mayBeUnreadable = true;
         assertDoesNotThrow(this::check);
     }
 

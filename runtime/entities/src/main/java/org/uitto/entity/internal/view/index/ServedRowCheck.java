@@ -151,7 +151,7 @@ final class ServedRowCheck {
             int[] surplus = new int[1 << Byte.SIZE];
             for (int i = 0; i < served.size(); i++) {
                 if (!index.functions.isSame(served.get(i), computed.get(i))) {
-                    addBytes(served.get(i).value(codec, _ -> {}), 1, surplus);
+                    addBytes(served.get(i).value(codec), 1, surplus);
                     addBytes(codec.wake(computed.get(i)), -1, surplus);
                 }
             }

@@ -139,7 +139,7 @@ final class ViewFailures {
 
     private @Nullable EntityRecord recovered(String id, EntityRecord failed) {
         if (recovery == null) {
-            recovery = host.newRecovery(new VersionDifferences<>());
+            recovery = host.newRecovery(new VersionDifferences());
         }
         int slice = view.view.typeKey().sliceOf(id);
         EntityTable alone = EntityTable.none(index.functions.codec(), null).with(slice, id, null, failed);

@@ -154,7 +154,8 @@ final class NewTypeSearch {
             if (obstacle.isEmpty() && !catalogs.ensureRead(placed.log(), placed.number)) {
                 obstacle = Optional.of("the leader of the log has not reported its types");
             }
-            obstacle = obstacle.or(() -> lostFirstGroup(placed)); // A read may have ended meanwhile.
+            obstacle = obstacle.or(() -> lostFirstGroup(placed))
+                    .or(() -> placement.possibleRename(placed)); // A read may have ended meanwhile.
             boolean awaitsFirstStart =
                     !hasClusterData && !found.census().unresponsive().isEmpty();
             obstacle.ifPresentOrElse(
@@ -206,6 +207,12 @@ final class NewTypeSearch {
                     + ", which does not take a name twice. Rename the type, or give it another log or \"none\" in uitto.entities.shared-log-by-type";
             placement.logs().detach(placed.type, Optional.empty());
             return Optional.of(placed.refusal);
+        }
+        Optional<String> rename = placement.possibleRename(placed);
+        if (rename.isPresent()) { // The leader adds no type that a member has not attached.
+            placement.logs().detach(placed.type, Optional.empty());
+            placed.isAttached = false;
+            return rename;
         } else if (placed.isAttached) {
             return unread(placed, existing);
         }

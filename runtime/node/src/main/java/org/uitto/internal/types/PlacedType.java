@@ -42,7 +42,7 @@ final class PlacedType {
     final Map<String, Long> waitsSinceNanos = new HashMap<>();
 
     String warning = "";
-    volatile boolean hasWarnedOfLoss;
+    volatile boolean hasWarnedOfHold;
 
     PlacedType(HostedType type, int number, long sinceNanos) {
         this.type = type;

@@ -57,6 +57,7 @@ public final class TypePlacement implements TypeLocations {
     private final RemoteLogs remoteLogs;
     private final NewTypeSearch search;
     private final OwnGroupCloser ownGroups;
+    private final AbsentTypes absentTypes;
     private final Map<GroupId, PlacedType> types = new ConcurrentSkipListMap<>();
     private volatile @Nullable ActorRef<Runnable> actor;
 
@@ -80,6 +81,7 @@ public final class TypePlacement implements TypeLocations {
 
         this.catalogs = new CatalogReads(environment, proxies, () -> execute(() -> {}));
         this.remoteLogs = new RemoteLogs(environment, proxies, census, names);
+        this.absentTypes = new AbsentTypes(environment, hosting, aliases, types::containsKey, this::runsLog);
         this.search = new NewTypeSearch(environment, this, proxies, census, catalogs, remoteLogs);
         this.ownGroups = new OwnGroupCloser(environment, hosting, aliases, this::execute);
     }
@@ -135,6 +137,7 @@ public final class TypePlacement implements TypeLocations {
     private synchronized void open(HostedType first) {
         if (actor == null) {
             hosting.get().prepare();
+            absentTypes.load();
             actor = environment
                     .watcher()
                     .add(environment.spawn(
@@ -217,18 +220,27 @@ public final class TypePlacement implements TypeLocations {
         return placed != null
                 && (placed.phase != Phase.OWN
                         || !catalogs.isAbsentFrom(remoteLogs.announced(), placed)
-                        || holdsMovedType(placed));
+                        || holdsMovedType(placed)
+                        || holds(placed, possibleRename(placed)));
     }
 
     /**
      * Only a replica that has no data asks, so the first group may be lost. It may also have yet to get a leader's log.
      */
     private boolean holdsMovedType(PlacedType placed) {
-        Optional<String> reason = search.lostFirstGroup(placed);
+        return holds(placed, search.lostFirstGroup(placed));
+    }
+
+    /** Returns why a type without data may be a stored one under another name. For any thread. */
+    Optional<String> possibleRename(PlacedType placed) {
+        return absentTypes.obstacleTo(placed.group());
+    }
+
+    private boolean holds(PlacedType placed, Optional<String> reason) {
         if (reason.isPresent()
                 && environment.nanoTime() - placed.sinceNanos >= NewTypeSearch.WARNING_DELAY.toNanos()
-                && !placed.hasWarnedOfLoss) {
-            placed.hasWarnedOfLoss = true;
+                && !placed.hasWarnedOfHold) {
+            placed.hasWarnedOfHold = true;
             environment.log().warn("{} does not bootstrap: {}.", placed.group(), reason.get());
         }
         return reason.isPresent();
@@ -258,18 +270,28 @@ public final class TypePlacement implements TypeLocations {
                                 replica.group().equals(log) && replica.lastLog().index() > 0);
         return types.values().stream()
                 .flatMap(placed ->
-                        obstacleOf(placed, isNewLog).map(reason -> placed.group() + ": " + reason + ".").stream())
+                        obstacleOf(placed, isNewLog, starting)
+                                .map(reason -> placed.group() + ": " + reason + ".")
+                                .stream())
                 .toList();
     }
 
-    private static Optional<String> obstacleOf(PlacedType placed, Predicate<GroupId> isNewLog) {
+    private Optional<String> obstacleOf(PlacedType placed, Predicate<GroupId> isNewLog, List<ReplicaStatus> starting) {
         return switch (placed.phase) {
             case READING, SEARCHING -> Optional.of("the node is still looking for its data");
             case NEW ->
                 Optional.ofNullable(placed.refusal)
+                        .or(() -> possibleRename(placed))
                         .or(() -> Optional.of("it is not added to " + placed.log() + " yet: " + placed.waitReason)
                                 .filter(_ -> isNewLog.test(placed.log())));
-            case UNCONFIRMED, MOVING, OWN, SHARED -> Optional.empty();
+            case UNCONFIRMED, OWN ->
+                starting.stream()
+                        .map(ReplicaStatus::group)
+                        .filter(replica -> replica.group().equals(placed.group())
+                                && replica.lastLog().index() == 0)
+                        .findAny()
+                        .flatMap(_ -> possibleRename(placed));
+            case MOVING, SHARED -> Optional.empty();
         };
     }
 

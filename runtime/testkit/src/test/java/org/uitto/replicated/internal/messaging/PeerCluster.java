@@ -43,7 +43,7 @@ import org.uitto.testkit.internal.support.InjectedBug;
 import org.uitto.testkit.internal.world.SimulationConfig;
 import org.uitto.testkit.internal.world.World;
 
-/** Simulated nodes that host {@link Peer}s: type A in one group, the ported type B in two, and the actor "solo". The fourth node is a spare. */
+/** Simulated nodes that host {@link Peer}s: types A and C in one group, the ported type B in two, and the actor "solo". The fourth node is a spare. */
 final class PeerCluster extends SimulatedCluster {
     static final Duration TIMEOUT = Duration.ofSeconds(5);
     static final Duration LIMIT = Duration.ofMinutes(3);
@@ -85,7 +85,7 @@ final class PeerCluster extends SimulatedCluster {
         settings()
                 .configure(machine, machine.equals(CLIENT) ? nodes() : nodes().subList(0, Math.min(3, nodes().size())));
         startProcess(machine, process -> {
-            for (String name : List.of("A", "B")) {
+            for (String name : List.of("A", "B", "C")) {
                 var type = new SimulatedEntityType<>(
                         process.raft(),
                         Entity.of(Peer.keyOf(name), context -> peer(name + "/" + context.getEntityId()))

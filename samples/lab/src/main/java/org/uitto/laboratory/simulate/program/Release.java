@@ -207,6 +207,7 @@ public final class Release {
                 "pekko.actor.serialization-bindings",
                 Values.Value.class,
                 program.has(Feature.JACKSON) ? "jackson-json" : "uitto-kryo"));
+        lines.add("uitto.entities.absent-types = [Cart, Meter, Tally]");
         lines.add("uitto.entities.shared-log = " + (namesSharedLog() ? Sharing.LOG : "none"));
         if (!program.has(Feature.JACKSON)) {
             lines.addAll(kryoIds());

@@ -124,7 +124,7 @@ final class SchemaRegistry implements ClassVersions.LocalClasses {
         if (restoredFields.add(name)) {
             LoggerFactory.getLogger(SchemaRegistry.class)
                     .warn(
-                            "The field {} is read as its default from the data of a release that has removed it. If this release uses the field, deploy that one again, or restore a backup; see docs/reference/releases.md.",
+                            "The field {} is read as its default from the data of a release that has removed it. If this release uses the field, deploy that one again, or restore a backup; see docs/reference/class-changes.md.",
                             name);
         }
     }

@@ -211,7 +211,7 @@ public final class SerializerBindings {
                 && (isMessage || (listener != null && versionCheck.isRecorded(value.getClass(), manifest)))) {
             throw new UnreadableBytesException(
                     "This release has no JacksonMigration for \"" + manifest
-                            + "\", and would read it as version 1. Deploy one whose migration has that currentVersion or supportedForwardVersion; see docs/reference/releases.md",
+                            + "\", and would read it as version 1. Deploy one whose migration has that currentVersion or supportedForwardVersion; see docs/reference/class-changes.md",
                     null);
         }
         compareVersion(value, serializerId, manifest, bytes, listener);

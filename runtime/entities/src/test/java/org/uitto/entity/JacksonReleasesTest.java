@@ -98,7 +98,7 @@ class JacksonReleasesTest extends JacksonReleasesFixture {
     void eachRenameInTheManualKeepsTheValueThroughRolloutAndRollback(String annotation, int releaseCount)
             throws IOException {
         List<String> releases = Pattern.compile("`(@" + annotation + "\\(\"\\w+\"\\) long \\w+)`")
-                .matcher(Files.readString(Path.of("../../docs/reference/releases.md")))
+                .matcher(Files.readString(Path.of("../../docs/reference/class-changes.md")))
                 .results()
                 .map(property -> "record Account(" + property.group(1) + ") {}")
                 .toList();

@@ -67,7 +67,7 @@ public final class JacksonMessageCheck {
             if (warned.add(value.getClass())) {
                 LoggerFactory.getLogger(JacksonMessageCheck.class)
                         .warn(
-                                "Cannot check a received {} for renamed Jackson properties. Change this class only in two releases; see docs/reference/releases.md.",
+                                "Cannot check a received {} for renamed Jackson properties. Change this class only in two releases; see docs/reference/class-changes.md.",
                                 value.getClass().getName(),
                                 e);
             }

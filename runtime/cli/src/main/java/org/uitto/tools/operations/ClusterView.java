@@ -373,7 +373,7 @@ record ClusterView(
                         Kind.UNREADABLE_DATA.of(
                                 "No responding replica of " + group
                                         + " runs a release that can read all of its data, so its backups and erasures are at risk."
-                                        + " Deploy a release that can, or give up the values of a field with @Removed; see docs/reference/releases.md."));
+                                        + " Deploy a release that can, or give up the values of a field with @Removed; see docs/reference/class-changes.md."));
             }
         });
         problems.addAll(Kind.FAILED_TYPE.ofAll(sharedTypes().problems(PartStatus.State.FAILED)));

@@ -159,7 +159,7 @@ public final class SplitChecks {
                         throw new IllegalStateException(
                                 "The split is refused, because the nodes " + nodes + " skip data of " + group
                                         + " that another release of the application has written. Nothing has moved. Finish the rolling update, or declare"
-                                        + " the fields that are no longer needed with @Removed; see docs/reference/releases.md.");
+                                        + " the fields that are no longer needed with @Removed; see docs/reference/class-changes.md.");
                     }
                 });
     }

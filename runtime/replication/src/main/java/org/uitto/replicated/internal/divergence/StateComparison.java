@@ -478,7 +478,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
             context.getLog()
                     .warn(
                             "The states of {} differ between nodes that run different releases of the application. They are compared again"
-                                    + " when those run the same release. If the class paths of your nodes always differ, set uitto.release; see docs/reference/releases.md.",
+                                    + " when those run the same release. If the class paths of your nodes always differ, set uitto.release; see docs/operate/releases.md.",
                             check.group().value());
         }
     }

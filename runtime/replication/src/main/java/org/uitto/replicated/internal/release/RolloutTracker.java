@@ -179,7 +179,7 @@ final class RolloutTracker {
                     .getLog()
                     .info(
                             "Node {} runs another release of the application, so node {} keeps the stored data of {} unchanged for a rollback."
-                                    + " If the class paths of your nodes always differ, set uitto.release; see docs/reference/releases.md.",
+                                    + " If the class paths of your nodes always differ, set uitto.release; see docs/operate/releases.md.",
                             peer,
                             checks.setup.self().node(),
                             checks.setup.group().value());
@@ -206,7 +206,7 @@ final class RolloutTracker {
                     && KryoCodec.get(system).bindings().describeSetup(true).isEmpty()) {
                 system.log()
                         .warn(
-                                "The class loader cannot list the application's classes, so this node cannot tell releases apart, and converts data without waiting for the other members. Set uitto.release; see docs/reference/releases.md.");
+                                "The class loader cannot list the application's classes, so this node cannot tell releases apart, and converts data without waiting for the other members. Set uitto.release; see docs/operate/releases.md.");
             }
         });
     }

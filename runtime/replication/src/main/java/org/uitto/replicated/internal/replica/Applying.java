@@ -118,7 +118,7 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
                 + (replica.applied.skipped().all().stream()
                                 .map(MissingData::ofStored)
                                 .allMatch(MissingData::isRemovedField)
-                        ? "the removal can no longer be rolled back: deploy a release without these fields, or restore an earlier backup; see docs/reference/releases.md."
+                        ? "the removal can no longer be rolled back: deploy a release without these fields, or restore an earlier backup; see docs/reference/class-changes.md."
                         : "those values are lost: run that release with @Removed for these fields, take a snapshot on each node, and deploy this one again.");
         getContext().getLog().warn(reason);
         replica.applied.passToStore(); // The store closes only a state that it has been given.

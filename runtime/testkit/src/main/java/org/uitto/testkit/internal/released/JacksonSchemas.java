@@ -44,7 +44,7 @@ record JacksonSchemas(ExtendedActorSystem system, AddedFieldCheck addedFields) {
                 .stream()
                 .map(name -> className + " now writes a property as \"" + name
                         + "\". Before a rolling update, all nodes and clients need a release with @JsonAlias(\"" + name
-                        + "\") on the old property; see docs/reference/releases.md.")
+                        + "\") on the old property; see docs/reference/class-changes.md.")
                 .toList();
     }
 
@@ -105,7 +105,7 @@ record JacksonSchemas(ExtendedActorSystem system, AddedFieldCheck addedFields) {
                         String.join("; ", differences)
                                 + ". Declare an old name with @JsonAlias, and a removed property with @Removed; or "
                                 + migrate
-                                + " convert the data. A rolling update then needs two releases; see docs/reference/releases.md.");
+                                + " convert the data. A rolling update then needs two releases; see docs/reference/class-changes.md.");
     }
 
     /** An annotation of Jackson may select another constructor, name or default, so what has one is not checked. */

@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.uitto.laboratory.simulate.program.Program.Feature;
 import org.uitto.laboratory.simulate.program.Program.Style;
 
-/** The kinds of change in docs/reference/releases.md. A {@link Release} is a set of them. */
+/** The kinds of change in docs/reference/class-changes.md. A {@link Release} is a set of them. */
 enum Edit {
     ADD_FIELD,
     /** A constructor, or a {@code JacksonMigration}, fills the new field from the old one. */

@@ -151,7 +151,7 @@ final class SchemaFieldMapping {
             return kryo.skipper().skip(kryo, input, stored) ? null : stored;
         } else if (step.conversion == null) {
             if (!kryo.skipper().skipUnused(kryo, input, written, stored)) {
-                throw new UnknownTypeException(step.omission, unknownFieldMessage(stored));
+                throw new UnknownTypeException(Objects.requireNonNull(step.omission), unknownFieldMessage(stored));
             }
             return null;
         }

@@ -201,6 +201,7 @@ final class ClassEditsTest {
     }
 
     record Timed(long price, Instant at) {
+        @SuppressWarnings("TimeInStaticInitializer") // It differs between nodes.
         static final Instant STARTED = Instant.now();
 
         Timed {

@@ -255,7 +255,7 @@ class ReleasedSchemasTest {
         release(withIds(Paid.class, Size.class));
         release(withIds(PaidNext.class, Size.class));
 
-        assertRefused(withIds(Paid.class, Size.class), "Keep its @SchemaVersion");
+        assertRefused(withIds(Paid.class, Size.class), "keep its @SchemaVersion(2)");
         assertRefused(withIds(PaidLast.class, Size.class), "Line 2: Version 1");
         edit(Files.readAllLines(file()).get(1), "");
         release(withIds(PaidLast.class, Size.class));

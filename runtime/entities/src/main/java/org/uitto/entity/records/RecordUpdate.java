@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.EntityRef;
 import org.uitto.entity.records.KeyedUpdate.Commit;
 import org.uitto.entity.records.KeyedUpdate.Committed;
@@ -23,6 +24,7 @@ import org.uitto.entity.records.RecordCommand.Replaced;
 import org.uitto.entity.records.RecordCommand.Reply;
 import org.uitto.replicated.IdempotentRef;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 
 /**
  * The commands of one update, or of a put, which is an update that also creates. With an idempotency key, all are step 0, and the key stores only the outcome. A key from before protocol version 7 stores
@@ -53,7 +55,18 @@ final class RecordUpdate<T> {
                         0,
                         replyTo ->
                                 hasKey ? new Lookup<>(initial.isPresent(), replyTo) : new Get<>(replyTo.unsafeUpcast()))
+                .exceptionallyCompose(failure -> failedFuture(ofFirstRead(StageFailures.causeOf(failure))))
                 .thenCompose(reply -> onReply(reply, 0));
+    }
+
+    /** The read is sent as a command, so the proxy cannot know that an unreadable reply leaves no doubt. With a key, it may be a stored outcome. */
+    private Throwable ofFirstRead(Throwable failure) {
+        return !hasKey
+                        && failure instanceof ReplicationException.UnknownOutcome
+                        && ErrorCode.of(failure) == ErrorCode.NOT_SERIALIZABLE
+                ? new ReplicationException.Rejected("An update of a record of " + call.typeKey.name()
+                        + " had no effect, because this process cannot read the stored value. " + failure.getMessage())
+                : failure;
     }
 
     private <R> CompletionStage<R> ask(int step, Function<ActorRef<R>, RecordCommand<T>> command) {

@@ -93,7 +93,7 @@ final class AbsentTypes {
                 ? Optional.empty()
                 : Optional.of(added.get() + " would start empty, while this node stores " + String.join(" and ", absent)
                         + ", which the application has not initialized. If you have renamed a type, give its key the old name again."
-                        + " Otherwise retire what you no longer need, or keep it with " + SETTING + " = " + absent);
+                        + " Otherwise add it to " + SETTING + ", which keeps its data");
     }
 
     private boolean isAbsent(GroupId group) {

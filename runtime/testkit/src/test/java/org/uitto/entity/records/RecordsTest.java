@@ -676,14 +676,16 @@ class RecordsTest {
         updateWith(Earlier.class, _ -> new Earlier(2));
         updateWith(Migrated.class, account -> account);
         Rejected refusal = assertThrows(Rejected.class, () -> updateWith(Earlier.class, _ -> new Earlier(3)));
-        assertTrue(refusal.toString().contains("[cents]"), refusal::toString);
+        assertTrue(refusal.toString().contains("@Removed(\"cents\")"), refusal::toString);
         assertEquals(Optional.of(new Account(2, 200)), accounts.get("a"));
 
         refusal = assertThrows(Rejected.class, () -> callWith(Earlier.class, older -> older.put("a", new Earlier(3))));
-        assertTrue(refusal.toString().contains("[cents]"), refusal::toString);
+        assertTrue(refusal.toString().contains("@Removed(\"cents\")"), refusal::toString);
+
+        assertThrows(Rejected.class, () -> callWith(Earlier.class, older -> older.get("a")));
 
         refusal = assertThrows(Rejected.class, () -> updateWith(Dropped.class, _ -> new Dropped(4)));
-        assertTrue(refusal.toString().contains("[cents]"), refusal::toString);
+        assertTrue(refusal.toString().contains("@Removed(\"cents\")"), refusal::toString);
         assertEquals(Optional.of(new Account(2, 200)), accounts.get("a"));
     }
 

@@ -444,12 +444,7 @@ public final class HandlerRunner<Command, Event, State> {
         return DurableStateBehavior.class.isAssignableFrom(behavior.getClass());
     }
 
-    /** Returns whether each event replaces the whole state. */
-    public boolean logsStates() {
-        return isolation.declared.logsStates();
-    }
-
-    /** Like {@link #logsStates()}, for a class of behaviors. Records are named, because they use only the public API, in a later module. */
+    /** Returns whether each event of a class of behaviors replaces the whole state. Records are named, because they use only the public API, in a later module. */
     public static boolean logsStates(Class<?> type) {
         Class<?> parent = type.getSuperclass();
         return DurableStateBehavior.class.isAssignableFrom(type)

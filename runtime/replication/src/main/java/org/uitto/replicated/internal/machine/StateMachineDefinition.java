@@ -1,12 +1,10 @@
 package org.uitto.replicated.internal.machine;
 
-import java.lang.reflect.Modifier;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.replicated.internal.behavior.HandlerRunner;
 
 /**
  * Describes a {@link StateMachine} to the node before its replica starts.
@@ -52,11 +50,6 @@ public record StateMachineDefinition<Command, Event, State>(
 
     public boolean hostsEntities() {
         return !addressing.equals(EntityAddressing.NONE);
-    }
-
-    /** Returns whether each event may replace a whole state, as for entities whose factory has yielded no example. Each of those decides for its own events. */
-    public boolean mayLogStates() {
-        return HandlerRunner.logsStates(behaviorClass) || Modifier.isAbstract(behaviorClass.getModifiers());
     }
 
     public boolean inheritsState() {

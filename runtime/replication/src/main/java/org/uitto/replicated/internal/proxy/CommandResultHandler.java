@@ -65,8 +65,7 @@ record CommandResultHandler(
                 commands.retry(command);
             }
             case REJECTED -> {
-                boolean isRead = command.session() == 0;
-                if (isRead || failed.code() != ErrorCode.SLICES_MOVED || !moved.keeps(command)) {
+                if (command.isRead() || failed.code() != ErrorCode.SLICES_MOVED || !moved.keeps(command)) {
                     command.replyHandler().failed(FailureReporter.rejection(failed));
                 }
             }

@@ -29,8 +29,13 @@ final class FailureReporter {
     void failUnreadableReply(PendingCommand command, CodecException reason) {
         context.getLog().error("Cannot deserialize a reply from {}", setup.group(), reason);
         command.replyHandler()
-                .failed(ErrorCode.NOT_SERIALIZABLE.attachTo(new ReplicationException.UnknownOutcome(
-                        "The command was handled, but its reply cannot be deserialized here: " + reason.getMessage())));
+                .failed(ErrorCode.NOT_SERIALIZABLE.attachTo(
+                        command.isRead()
+                                ? new ReplicationException.Rejected(
+                                        "The reply to a read cannot be deserialized here: " + reason.getMessage())
+                                : new ReplicationException.UnknownOutcome(
+                                        "The command was handled, but its reply cannot be deserialized here: "
+                                                + reason.getMessage())));
     }
 
     static ReplicationException rejection(Failed failed) {

@@ -142,6 +142,11 @@ public final class PendingCommand {
         return session;
     }
 
+    /** Returns whether it was sent as a read, which belongs to no session. */
+    boolean isRead() {
+        return session == 0;
+    }
+
     /** Returns the leader's term in the last attempt. */
     long term() {
         return term;

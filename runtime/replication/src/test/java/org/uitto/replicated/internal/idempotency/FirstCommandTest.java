@@ -346,11 +346,12 @@ class FirstCommandTest {
     }
 
     @Test
-    void callersWithTheSameClassesAreComparedWhateverTheLeaderSkips() throws Exception {
+    void callersWithTheSameClassesAreComparedByEachLeaderThatReadsThem() throws Exception {
         check(DIFFERENT, new Old.Pay(100, 3), new Old.Pay(100, 4));
-        check(SAME, new New.Tip(100, 5, "SEK"), new New.Tip(100, 5, "SEK"));
-        check(DIFFERENT, new New.Tip(100, 5, "SEK"), new New.Tip(100, 6, "SEK"));
-        check(DIFFERENT, new New.Tip(100, 5, "SEK"), new New.Tip(100, 0, "EUR"));
+        KeyedCommand tip = described(new New.Tip(100, 5, "SEK"));
+        check(SAME, List.of(NEW), tip, described(new New.Tip(100, 5, "SEK")));
+        check(DIFFERENT, List.of(NEW), tip, described(new New.Tip(100, 6, "SEK")));
+        check(DIFFERENT, List.of(NEW), tip, described(new New.Tip(100, 0, "EUR")));
     }
 
     @Test
@@ -485,8 +486,8 @@ class FirstCommandTest {
 
     @Test
     void someClassChangesMakeARepeatUnrecognizable() throws Exception {
-        check(UNRECOGNIZED, new Old.Pay(100, 3), new New.Pay(100));
-        check(UNRECOGNIZED, new Old.Tip(100), new New.Tip(100, 0, "EUR"));
+        check(UNRECOGNIZED, List.of(NEW), described(new Old.Pay(100, 3)), described(new New.Pay(100)));
+        check(UNRECOGNIZED, List.of(NEW), described(new Old.Tip(100)), described(new New.Tip(100, 0, "EUR")));
         check(UNRECOGNIZED, new Old.Sent(5), new New.Sent(5));
         check(UNRECOGNIZED, new Old.Offer(5), new New.Offer(0, 5));
         check(

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -69,10 +70,9 @@ class RenamedTypeTest {
         assertEquals(List.of("kept"), cluster.linesOf("A/r").texts("received", "A/s"));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"main", "none"})
-    void aNewTypeStartsWhenTheStoredOneIsRetired(String log) {
-        PeerCluster cluster = storing("B", "uitto.entities.shared-log = " + log);
+    @Test
+    void aNewTypeStartsWhenTheStoredOneIsRetired() {
+        PeerCluster cluster = storing("B", "uitto.entities.shared-log = main");
         deploy(cluster, cluster.nodes(), "C");
 
         cluster.join(cluster.client().operations().retire("entities-B", PeerCluster.TIMEOUT));

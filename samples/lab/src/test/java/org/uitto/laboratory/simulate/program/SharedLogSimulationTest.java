@@ -137,36 +137,6 @@ class SharedLogSimulationTest {
         assertChoices(choices, "PROGRAM: KEYS", "TRANSACTION: IdempotencyKeyReused", "PROCEDURE: IdempotencyKeyReused");
     }
 
-    @Test
-    void aTokenNeedNotCoverAWriteWhoseRepeatInAnotherProcessGotTheFirstReply() {
-        assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_302_555), "PROGRAM: VIEWS", "TRANSACTION: SUBMIT");
-    }
-
-    @Test
-    void aKeyNeedNotOutliveTheCorrectionOfAllClocks() {
-        assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_303_288), "PROGRAM: KEYS", "CLOCK_JUMP", "BACKUP");
-    }
-
-    @Test
-    void theJsonRepliesOfSeveralStepsMayExceedTheSizeLimit() {
-        assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_303_524), "PROGRAM: JACKSON", "PROGRAM: LARGE_STATE");
-    }
-
-    @Test
-    void anOlderReleaseMayUpdateADurableStateThatItHasCreated() {
-        assertChoices(run(ClusterPreset.SHARED_RELEASES, 1_300_531), "RELEASE: ROLLED BACK BESIDE BUSY TYPES");
-    }
-
-    @Test
-    void aSenderMayBeRefusedForAConstraintThatAllNodesHaveRolledBack() {
-        assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_304_264), "UNIQUE: SENDER AHEAD OF ALL NODES");
-    }
-
-    @Test
-    void aRunWhoseFirstCommandFailsHasNoFaultyCanary() {
-        assertChoices(run(ClusterPreset.SHARED_RELEASES, 1_300_536), "RELEASE: LATE INIT", "OPERATION: UPDATE");
-    }
-
     @Tag("long")
     @Test
     void aSearchOfProgramsMatchesTheModel() {

@@ -79,7 +79,7 @@ public interface BackupCluster {
         return CompletableFuture.completedFuture(Optional.empty());
     }
 
-    /** Like {@link #report}, after a new restore point; see {@link BackupStatusMessage#POINT_ACTOR}. Empty if the node runs an earlier release. */
+    /** Like {@link #report}, after a new restore point; see {@link BackupStatusMessage#POINT_ACTOR}. Empty if the node has no such actor yet. */
     default CompletionStage<Optional<BackupStatusMessage.Report>> requestPoint(String contact, Duration timeout) {
         return CompletableFuture.completedFuture(Optional.empty());
     }

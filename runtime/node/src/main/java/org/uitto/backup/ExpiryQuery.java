@@ -131,7 +131,7 @@ final class ExpiryQuery {
 
     private CompletionStage<Optional<Instant>> expiryIn(Optional<Report> reply) {
         if (reply.isEmpty()) {
-            return retry("The node that makes the backups runs Uitto 0.5. Update it.");
+            return retry("The node that makes the backups is starting.");
         }
         Report report = reply.get();
         if (!report.error().isEmpty()) {

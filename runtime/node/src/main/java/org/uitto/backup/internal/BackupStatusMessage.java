@@ -11,7 +11,7 @@ public sealed interface BackupStatusMessage extends NoSerializationVerificationN
 
     /**
      * The actor that replies to {@link GetReport} only after it has stored a restore point that started after the request, or else with an error. The
-     * reply's omitted groups include those of the preceding point. Uitto 0.5 lacks this actor.
+     * reply's omitted groups include those of the preceding point.
      */
     String POINT_ACTOR = "uitto-backup-points";
 

@@ -13,7 +13,7 @@ import org.uitto.log.store.LogStore;
 import org.uitto.log.store.internal.SharedLogRecords;
 
 /**
- * Keeps a part of a shared log from running as a group of its own on this node, also after a downgrade to Uitto 0.6.
+ * Keeps a part of a shared log from running as a group of its own on this node.
  */
 final class OwnGroupCloser {
     private final NodeEnvironment environment;
@@ -75,7 +75,7 @@ final class OwnGroupCloser {
             environment
                     .log()
                     .warn(
-                            "Cannot record in the journal that {} is in a shared log, so Uitto 0.6 would start it empty. The next start tries again: {}",
+                            "Cannot record in the journal that {} is in a shared log. The next start tries again: {}",
                             part,
                             failure.getMessage());
             return null;

@@ -1,7 +1,6 @@
 package org.uitto.entity.internal.query;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
-import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -21,7 +20,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.uitto.concurrent.internal.CompletionStageConverter;
-import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.entity.EntityCommand;
 import org.uitto.entity.EntityTypeKey;
@@ -43,8 +41,6 @@ import org.uitto.entity.internal.view.ViewRequest;
 import org.uitto.internal.admin.Deadline;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.Consistency;
-import org.uitto.replicated.ReplicationException;
-import org.uitto.replicated.internal.protocol.ErrorCode;
 
 /** The caller's side of a {@link ScanMessage.HeldRead}, which sees one moment of a group. Thread-safe. */
 public final class HeldReader {
@@ -196,12 +192,6 @@ public final class HeldReader {
                         readerOf(reply).close();
                     }
                     return reply.status() == Status.CHANGED;
-                })
-                // A group before version 8 rejects the request.
-                .exceptionallyCompose(
-                        failure -> StageFailures.causeOf(failure) instanceof ReplicationException.Rejected refusal
-                                        && ErrorCode.of(refusal) == ErrorCode.OTHER
-                                ? completedFuture(false)
-                                : failedFuture(failure));
+                });
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.uitto.laboratory.simulate.ClusterPreset;
@@ -27,5 +28,15 @@ class ProgramActionsTest {
                                 operator -> operator.perform(action))
                         .faults()
                         .containsKey(action.name())));
+    }
+
+    @Tag("thorough")
+    @Test
+    void aProgramMatchesTheModelAcrossAnUpgradeAndARelease() {
+        for (long seed = 1; seed <= 4; seed++) {
+            var report = ClusterPreset.PROGRAMS.run(seed, List.of(Operation.UPGRADE, Operation.UPDATE), 0, _ -> {});
+
+            assertTrue(report.faults().containsKey("OPERATION: UPGRADE"), report.faults()::toString);
+        }
     }
 }

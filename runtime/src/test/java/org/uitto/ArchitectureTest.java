@@ -50,6 +50,7 @@ import org.uitto.replicated.internal.behavior.SlicesMovedException;
 import org.uitto.replicated.internal.behavior.StateReplacement;
 import org.uitto.replicated.internal.behavior.StoredFormAdapter;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
+import org.uitto.replicated.internal.codec.NumberedEvent;
 import org.uitto.replicated.internal.codec.SerializedEvent;
 import org.uitto.replicated.internal.copy.Immutability;
 import org.uitto.replicated.internal.effect.Decider;
@@ -154,6 +155,8 @@ class ArchitectureTest {
             .should()
             .beFreeOfCycles()
             .ignoreDependency(resideInAPackage("org.uitto.entity"), resideInAPackage("org.uitto.entity.internal.."))
+            .ignoreDependency(
+                    resideInAPackage("org.uitto.replicated"), resideInAPackage("org.uitto.replicated.internal.."))
             .ignoreDependency(resideInAPackage("org.uitto.testkit"), resideInAPackage("org.uitto.testkit.internal.."))
             .ignoreDependency(
                     resideInAPackage("org.uitto.journal.segment"),
@@ -335,6 +338,7 @@ class ArchitectureTest {
                             HandlerRunner.class,
                             DeterminismCheck.class,
                             AppliedEvent.class,
+                            NumberedEvent.class,
                             Life.class,
                             StateReplacement.class,
                             StoredFormAdapter.class,
@@ -405,7 +409,7 @@ class ArchitectureTest {
             .resideInAnyPackage(
                     "org.uitto.replicated..", "org.uitto.entity..", "org.uitto.events..", "org.uitto.testkit..")
             .and()
-            .haveNameNotMatching(".*\\.(DefaultImplementationLoader|RandomSeeder)(\\$.*)?")
+            .haveNameNotMatching(".*\\.(SpawnedBehavior|RandomSeeder)(\\$.*)?")
             .should()
             .callMethodWhere(target(nameMatching("(try)?[sS]etAccessible|privateLookupIn")));
 

@@ -1,5 +1,10 @@
 package org.uitto;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMembers;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -146,6 +151,18 @@ class PublicApiRules {
                 .toList();
 
         assertEquals(List.of(), unmarked, "move these to an internal package, or add them to runtime/api.txt");
+    }
+
+    /** A method that overrides a deprecated one of Pekko must repeat the annotation. */
+    @ArchTest
+    static void nothingIsDeprecated(JavaClasses all) {
+        noClasses().should().beAnnotatedWith(Deprecated.class).check(all);
+        noMembers()
+                .that()
+                .areDeclaredInClassesThat(not(assignableTo(resideInAPackage("org.apache.pekko.."))))
+                .should()
+                .beAnnotatedWith(Deprecated.class)
+                .check(all);
     }
 
     @ArchTest

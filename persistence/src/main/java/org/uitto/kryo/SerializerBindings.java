@@ -166,17 +166,6 @@ public final class SerializerBindings {
         return Serialization$.MODULE$.withTransportInformation(system, () -> serializer.toBinary(value));
     }
 
-    /**
-     * Returns false, because no round trip is assumed to be lossless.
-     *
-     * @deprecated read the value back with {@link #toBinary} and {@link #fromBinary}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public boolean isLossless(Serializer serializer, Object value, boolean allowsRefs) {
-        return false;
-    }
-
     /** Returns the manifest with which {@code serializer} writes {@code value}. */
     public String manifestOf(Serializer serializer, Object value) {
         return jackson.manifestOf(serializer, value);

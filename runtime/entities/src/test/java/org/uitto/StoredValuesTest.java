@@ -32,11 +32,10 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.EventHandler;
-import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.behavior.Rehearsal;
 
 /** A node refuses values that it could not read back, and serves commands of another serializer. */
-@SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 class StoredValuesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final EntityTypeKey<Order> KEY = EntityTypeKey.create(Order.class, "Notes");

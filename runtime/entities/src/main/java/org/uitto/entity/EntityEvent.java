@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.entity.internal.layout.Split;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.internal.schema.SerializedFromField;
-import org.uitto.replicated.NumberedEvent;
+import org.uitto.replicated.internal.codec.NumberedEvent;
 
 /** The events of the replicated actor that hosts entities. */
 public sealed interface EntityEvent extends KryoSerializable {

@@ -27,7 +27,7 @@ import org.uitto.entity.internal.view.ViewReply;
 import org.uitto.entity.internal.view.ViewRequest;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
-import org.uitto.replicated.NumberedEvent;
+import org.uitto.replicated.internal.codec.NumberedEvent;
 
 /**
  * Registers the Kryo serializers for the commands, replies, events and state of the entity host. Named in

@@ -13,12 +13,11 @@ import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
-import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.Timers;
+import org.uitto.replicated.internal.behavior.Rehearsal;
 
 /** An entity with seat reservations, each of which expires by its own timer. */
-@SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 final class Bookings extends ReplicatedBehavior<Bookings.Command, Bookings.Event, Bookings.Held> {
     static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Bookings");
 

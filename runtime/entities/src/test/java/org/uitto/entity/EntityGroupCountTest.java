@@ -14,13 +14,12 @@ import org.uitto.entity.internal.layout.SliceRange;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
-import org.uitto.replicated.Rehearsal;
+import org.uitto.replicated.internal.behavior.Rehearsal;
 
 /**
  * Tests how the group count of an entity type is decided, and which entities each group holds. Runs the handlers
  * directly, without Raft.
  */
-@SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 class EntityGroupCountTest {
     private static final ActorTestKit KIT = ActorTestKit.create(Purse.REGISTRATIONS.withFallback(ConfigFactory.load()));
 

@@ -23,13 +23,12 @@ import org.uitto.entity.internal.actor.EntityActor;
 import org.uitto.entity.internal.host.EntityInstance;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
-import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
+import org.uitto.replicated.internal.behavior.Rehearsal;
 
 /** Tests the entity host command by command, without Raft. */
-@SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 class EntityHostTest {
     private static final ActorTestKit SMALL_CACHE = kit(1);
     private static final ActorTestKit LARGE_CACHE = kit(1_000);

@@ -37,14 +37,13 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.LargeObjects;
 import org.uitto.kryo.internal.release.ReadMode;
-import org.uitto.replicated.Rehearsal;
+import org.uitto.replicated.internal.behavior.Rehearsal;
 import org.uitto.replicated.internal.codec.ChecksumOutput;
 import org.uitto.replicated.internal.codec.RoundTripCheck;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.StateMachine;
 
 /** Entities with serializers other than Kryo, in a host without Raft. */
-@SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 class EntitySerializersTest {
     private static final List<ActorTestKit> KITS = new ArrayList<>();
 

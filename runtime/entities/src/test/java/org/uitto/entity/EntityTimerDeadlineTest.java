@@ -17,11 +17,10 @@ import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.EntityTimerDeadline;
 import org.uitto.entity.internal.timers.NestedBehaviorTimers;
-import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.internal.behavior.HandlerRunner;
+import org.uitto.replicated.internal.behavior.Rehearsal;
 
 /** Tests when the timers of one entity fire, without Raft, when the next leader may run another version of the code. */
-@SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 class EntityTimerDeadlineTest {
     private static final ActorTestKit KIT =
             ActorTestKit.create(Bookings.REGISTRATIONS.withFallback(ConfigFactory.load()));

@@ -19,10 +19,9 @@ import org.uitto.entity.internal.layout.SliceRange;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
-import org.uitto.replicated.Rehearsal;
+import org.uitto.replicated.internal.behavior.Rehearsal;
 
 /** Sends imported events directly to the entity host, with the reordering and duplication that an import may cause. */
-@SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 class ImportHandlerTest {
     private static final ActorTestKit KIT = ActorTestKit.create(Purse.REGISTRATIONS.withFallback(ConfigFactory.load()));
 

@@ -30,10 +30,9 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.EventSourcedBehavior;
-import org.uitto.replicated.Rehearsal;
+import org.uitto.replicated.internal.behavior.Rehearsal;
 
 /** A large state is changed in place, but each of its versions stays what its events have made it. */
-@SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 class LargeMutableStateTest {
     private static final int SIZE = 400;
 

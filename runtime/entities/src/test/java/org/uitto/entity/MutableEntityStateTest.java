@@ -9,14 +9,13 @@ import org.junit.jupiter.api.Test;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
-import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.behavior.Rehearsal;
 
 /**
  * Tests an entity whose handlers mutate their state, as many Pekko behaviors do. Each deposit must still count only
  * once.
  */
-@SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 class MutableEntityStateTest {
     record Deposit(long amount, ActorRef<Long> replyTo) implements KryoSerializable {}
 

@@ -50,8 +50,8 @@ import org.uitto.replicated.EffectFactories;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.EventSourcedBehavior;
 import org.uitto.replicated.Inside;
-import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.behavior.Rehearsal;
 import org.uitto.replicated.state.CommandHandler;
 import org.uitto.replicated.state.CommandHandlerWithReply;
 import org.uitto.replicated.state.DurableStateBehavior;
@@ -59,7 +59,6 @@ import org.uitto.replicated.state.DurableStateBehaviorWithEnforcedReplies;
 import org.uitto.replicated.state.Effect;
 
 /** Tests entities that are written with the classes of Pekko's persistence API. */
-@SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 class PekkoBehaviorsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final EntityTypeKey<Dial> DIALS = EntityTypeKey.create(Dial.class, "Dial");

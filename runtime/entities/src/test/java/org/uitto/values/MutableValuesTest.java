@@ -60,12 +60,12 @@ import org.uitto.internal.testing.OneNode;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
-import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.behavior.Rehearsal;
 
 /** A node gives the same answers as one object that is changed in place, whatever mutable values the state holds. */
 // Applications have such fields. The replacement of Rehearsal is in a module above this one.
-@SuppressWarnings({"JavaUtilDate", "JdkObsolete", "deprecation"})
+@SuppressWarnings({"JavaUtilDate", "JdkObsolete"})
 class MutableValuesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final EntityTypeKey<Command> KEY = EntityTypeKey.create(Command.class, "Holder");

@@ -32,12 +32,11 @@ import org.uitto.entity.ShardingEnvelope;
 import org.uitto.kryo.internal.StructuralChecksum;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
-import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.behavior.Rehearsal;
 import org.uitto.replicated.internal.codec.ChecksumOutput;
 
 /** Checksums of values whose serializers have no canonical form, including Protobuf messages. */
-@SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 class StructuralChecksumTest {
     record Bag(Collection<String> any) {}
 

@@ -22,8 +22,8 @@ class ViewMetersTest {
 
     @Test
     void theMetersOfAViewCoverItsGroupsAndEndWithTheLast() {
-        meters.changed("one", List.of(new ViewStatus("Order", "open", 2, 50, Optional.empty())));
-        meters.changed("two", List.of(new ViewStatus("Order", "open", 2, 100, Optional.of("is disabled"))));
+        meters.changed("one", List.of(new ViewStatus("Order", "open", 2, 50, Optional.empty(), false)));
+        meters.changed("two", List.of(new ViewStatus("Order", "open", 2, 100, Optional.of("is disabled"), false)));
         assertEquals(List.of(0.75, 1.0), List.of(gauge("uitto.view.built"), gauge("uitto.view.problems")));
 
         meters.changed("two", List.of());

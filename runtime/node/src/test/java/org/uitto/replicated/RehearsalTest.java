@@ -14,8 +14,8 @@ import org.junit.jupiter.api.function.Executable;
 import org.uitto.Counter;
 import org.uitto.Counter.Incremented;
 import org.uitto.Counter.State;
+import org.uitto.replicated.internal.behavior.Rehearsal;
 
-@SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 class RehearsalTest {
     private final Rehearsal<Counter.Command, Incremented, State> rehearsal = Rehearsal.of(new Counter());
     private final TestInbox<Long> inbox = TestInbox.create();

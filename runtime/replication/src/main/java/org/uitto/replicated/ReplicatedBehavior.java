@@ -6,6 +6,7 @@ import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.internal.BehaviorImpl;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.annotation.InternalApi;
+import org.uitto.replicated.internal.behavior.SpawnedBehavior;
 
 /**
  * A replicated state machine, written like Pekko's {@code EventSourcedBehavior} and kept consistent across nodes by
@@ -92,6 +93,6 @@ public abstract class ReplicatedBehavior<Command, Event, State> extends Behavior
             collector.collect(this);
             return Behaviors.ignore();
         }
-        return ImplementationLoader.get().spawned(this, context);
+        return SpawnedBehavior.of(this, context);
     }
 }

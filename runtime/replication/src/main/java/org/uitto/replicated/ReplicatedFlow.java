@@ -5,6 +5,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.japi.function.Function2;
 import org.apache.pekko.stream.javadsl.Flow;
+import org.uitto.replicated.internal.proxy.CommandFlowGraphStage;
 
 /** Pekko Streams operators that send commands to a replicated actor. */
 public final class ReplicatedFlow {
@@ -32,6 +33,6 @@ public final class ReplicatedFlow {
      */
     public static <In, Command, Reply> Flow<In, Reply, NotUsed> ask(
             ActorRef<Command> actor, int inFlight, Duration timeout, Function2<In, ActorRef<Reply>, Command> command) {
-        return ImplementationLoader.get().commandFlow(actor, inFlight, timeout, command);
+        return Flow.fromGraph(new CommandFlowGraphStage<>(actor, inFlight, timeout, command));
     }
 }

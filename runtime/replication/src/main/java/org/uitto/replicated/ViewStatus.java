@@ -14,11 +14,6 @@ public record ViewStatus(
     /** The prefix of the name of a unique constraint. The name of a view has no colon. */
     public static final String UNIQUE_PREFIX = "unique:";
 
-    /** Creates the status of a view that is not being rebuilt. */
-    public ViewStatus(String entityType, String name, int version, int builtPercent, Optional<String> problem) {
-        this(entityType, name, version, builtPercent, problem, false);
-    }
-
     /** Returns whether this is the status of a unique constraint. */
     public boolean isUnique() {
         return name.startsWith(UNIQUE_PREFIX);

@@ -10,11 +10,12 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.pattern.StatusReply;
 import org.junit.jupiter.api.Test;
+import org.uitto.replicated.internal.behavior.Rehearsal;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 
 /** Tests common styles of {@code EventSourcedBehavior}, with only the imports and the superclass changed. */
 // Each behavior would normally be in its own file. The replacement of Rehearsal is in a module above this one.
-@SuppressWarnings({"SameNameButDifferent", "deprecation"})
+@SuppressWarnings("SameNameButDifferent")
 class FromEventSourcedTest {
     /** Has a null empty state, one state class per lifecycle phase, and handlers with varying parameter lists. */
     private static final class Account extends ReplicatedBehavior<Account.Command, Account.Event, Account.State> {

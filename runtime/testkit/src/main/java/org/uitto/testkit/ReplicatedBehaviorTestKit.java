@@ -3,10 +3,10 @@ package org.uitto.testkit;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SentMessage;
 import org.uitto.replicated.Timers;
+import org.uitto.replicated.internal.behavior.Rehearsal;
 
 /**
  * Runs the handlers of a replicated behavior synchronously, without a cluster, for unit tests. Handlers get a private copy
@@ -15,7 +15,6 @@ import org.uitto.replicated.Timers;
  * <p>As for an entity, a command or an event after a deleted state finds the empty state. A state carries no sequence number, so
  * each call numbers its events from 1.
  */
-@SuppressWarnings("deprecation") // The former test kit stays supported, and does the work.
 public final class ReplicatedBehaviorTestKit<Command, Event, State> {
     private final Rehearsal<Command, Event, State> handlers;
 

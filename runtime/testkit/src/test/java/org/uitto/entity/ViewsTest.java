@@ -274,7 +274,7 @@ class ViewsTest {
         assertEquals(500, cluster.join(query(LAST).prefix("new").count(TIMEOUT)));
         assertEquals(
                 1_000, cluster.join(query(LAST).page(1_000, TIMEOUT)).rows().size());
-        assertEquals(new ViewStatus("Notebook", "last", 1, 100, Optional.empty()), statusOn(cluster.leader()));
+        assertEquals(new ViewStatus("Notebook", "last", 1, 100, Optional.empty(), false), statusOn(cluster.leader()));
     }
 
     @ParameterizedTest
@@ -614,7 +614,7 @@ class ViewsTest {
 
         assertEquals(IDS, idsIn(cluster.on(node).query(LAST)));
         cluster.world().runFor(Duration.ofSeconds(30));
-        assertEquals(new ViewStatus("Notebook", "last", 1, 100, Optional.empty()), statusOn(node));
+        assertEquals(new ViewStatus("Notebook", "last", 1, 100, Optional.empty(), false), statusOn(node));
     }
 
     @ParameterizedTest

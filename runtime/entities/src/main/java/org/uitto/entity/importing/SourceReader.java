@@ -10,7 +10,7 @@ import org.uitto.entity.OldEvent;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.UnregisteredClassException;
-import org.uitto.replicated.NumberedEvent;
+import org.uitto.replicated.internal.codec.NumberedEvent;
 
 /**
  * Groups an entity's events from the old journal into batches, starting after its last imported event. The events that

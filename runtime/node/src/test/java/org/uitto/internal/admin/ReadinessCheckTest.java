@@ -216,13 +216,14 @@ class ReadinessCheckTest {
 
     @Test
     void tellsTheViewsOfTheTypesInASharedLogApart() {
-        ViewStatus ofUsers = new ViewStatus("User", "by-city", 1, 100, Optional.empty());
-        List<ViewStatus> own = List.of(ofUsers, new ViewStatus("Shop", "by-city", 2, 40, Optional.empty()));
+        ViewStatus ofUsers = new ViewStatus("User", "by-city", 1, 100, Optional.empty(), false);
+        List<ViewStatus> own = List.of(ofUsers, new ViewStatus("Shop", "by-city", 2, 40, Optional.empty(), false));
 
         assertEquals(
                 List.of("g: view by-city (version 2) of Shop is being built: 40 %."),
-                reasonsWithViews(own, new ViewStatus("Shop", "by-city", 1, 100, Optional.empty())));
-        assertEquals(List.of(), reasonsWithViews(own, new ViewStatus("User", "by-city", 2, 100, Optional.empty())));
+                reasonsWithViews(own, new ViewStatus("Shop", "by-city", 1, 100, Optional.empty(), false)));
+        assertEquals(
+                List.of(), reasonsWithViews(own, new ViewStatus("User", "by-city", 2, 100, Optional.empty(), false)));
     }
 
     private static ReplicaStatus withRelease(Kind kind, boolean isChecking, long unreadableCount) {

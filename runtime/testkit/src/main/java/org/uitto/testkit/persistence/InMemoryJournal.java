@@ -3,7 +3,7 @@ package org.uitto.testkit.persistence;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.uitto.replicated.NumberedEvent;
+import org.uitto.replicated.internal.codec.NumberedEvent;
 
 /** The stored data of one behavior: an optional initial state, and the events after it. Thread-safe. */
 final class InMemoryJournal {

@@ -19,12 +19,12 @@ import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.view.ViewFunctions;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
-import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.AppliedEvent;
 import org.uitto.replicated.internal.behavior.HandlerRunner;
 import org.uitto.replicated.internal.behavior.Life;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
+import org.uitto.replicated.internal.codec.NumberedEvent;
 
 /**
  * The active entities of a group, with their deserialized states and behaviors. Evicting one passivates it. An entity with an

@@ -11,10 +11,10 @@ import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.ImportOffset;
 import org.uitto.entity.internal.storage.ImportedState;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
-import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.internal.behavior.AppliedEvent;
 import org.uitto.replicated.internal.behavior.HandlerRunner;
 import org.uitto.replicated.internal.behavior.Life;
+import org.uitto.replicated.internal.codec.NumberedEvent;
 
 /**
  * Handles an {@link Import}: applies the imported events with the entity's event handler, and persists the import

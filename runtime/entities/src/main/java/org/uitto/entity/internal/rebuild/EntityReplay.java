@@ -11,13 +11,13 @@ import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
-import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.Timers;
 import org.uitto.replicated.internal.behavior.AppliedEvent;
 import org.uitto.replicated.internal.behavior.HandlerRunner;
 import org.uitto.replicated.internal.behavior.Life;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
+import org.uitto.replicated.internal.codec.NumberedEvent;
 
 /**
  * Applies an entity's events with a behavior instance of its own, and tracks whether any are missing. The handlers get their states as on

@@ -11,7 +11,7 @@ import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.StoredValue;
 import org.uitto.kryo.internal.release.VersionListener;
-import org.uitto.replicated.NumberedEvent;
+import org.uitto.replicated.internal.codec.NumberedEvent;
 
 /**
  * The log format of a rebuilt state; protocol version 4. It is an {@link ImportedState}, which the streams of all clients skip, with a

@@ -11,7 +11,7 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.internal.release.VersionDifferences;
-import org.uitto.replicated.NumberedEvent;
+import org.uitto.replicated.internal.codec.NumberedEvent;
 
 /**
  * The replay of one life of an entity on its leader. The committed events are applied in the background. Those that the entity persists

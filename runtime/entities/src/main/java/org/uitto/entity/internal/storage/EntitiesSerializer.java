@@ -17,7 +17,7 @@ import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.kryo.StoredValue;
-import org.uitto.replicated.NumberedEvent;
+import org.uitto.replicated.internal.codec.NumberedEvent;
 import org.uitto.store.internal.rows.Rows;
 
 /**

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.kryo.RestingValue;
-import org.uitto.replicated.NumberedEvent;
+import org.uitto.replicated.internal.codec.NumberedEvent;
 
 /**
  * Serializes a {@link NumberedEvent}. Layout: twice the sequence number, plus 1 if there is other metadata (varint); if so, the number of

@@ -215,7 +215,8 @@ public final class UniqueRequests {
                     each.version(),
                     each.isActive() ? each.percent() : 0,
                     Optional.ofNullable(ofRelease)
-                            .or(() -> conflictsOf(each).map(text -> text + "; " + declarations.listedBy())));
+                            .or(() -> conflictsOf(each).map(text -> text + "; " + declarations.listedBy())),
+                    false);
             statuses.add(status);
             unenforceable = ofRelease == null ? unenforceable : unenforceable.plus(status.text());
         }

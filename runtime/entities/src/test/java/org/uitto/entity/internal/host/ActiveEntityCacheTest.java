@@ -20,10 +20,10 @@ import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
-import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.AppliedEvent;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
+import org.uitto.replicated.internal.codec.NumberedEvent;
 
 /** The active entities stay within their share of the heap. */
 class ActiveEntityCacheTest {

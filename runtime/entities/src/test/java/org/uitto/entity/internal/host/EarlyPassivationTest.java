@@ -18,11 +18,11 @@ import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
-import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.ReplicaSignal;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.SignalHandler;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
+import org.uitto.replicated.internal.codec.NumberedEvent;
 
 /** With the default settings, a node keeps only some thousands of small entities active. */
 class EarlyPassivationTest {

@@ -15,8 +15,8 @@ import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
-import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.codec.NumberedEvent;
 
 /** Replays the events of an entity from before protocol version 3, which have no sequence numbers. */
 class UnnumberedEventsTest {

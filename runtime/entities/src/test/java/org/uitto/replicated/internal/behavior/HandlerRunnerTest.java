@@ -44,12 +44,10 @@ import org.uitto.replicated.Effect;
 import org.uitto.replicated.EffectFactories;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.EventSourcedBehavior;
-import org.uitto.replicated.Rehearsal;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
 
 /** Nothing that has left a command handler changes afterwards, however it refers to the state and whichever object the handler got. */
-@SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 class HandlerRunnerTest {
     private static final List<String> ITEMS = List.of("jam", "rye", "tea");
 

@@ -1,6 +1,6 @@
 package org.uitto.replicated.internal.behavior;
 
-import org.uitto.replicated.NumberedEvent;
+import org.uitto.replicated.internal.codec.NumberedEvent;
 
 /**
  * An event of a behavior, and the state that the event handler has returned for it.

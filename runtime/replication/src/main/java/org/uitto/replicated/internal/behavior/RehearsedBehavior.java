@@ -3,10 +3,10 @@ package org.uitto.replicated.internal.behavior;
 import java.util.function.UnaryOperator;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.FinalStateAware;
-import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.PersistentBehavior;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.Timers;
+import org.uitto.replicated.internal.codec.NumberedEvent;
 import org.uitto.replicated.internal.effect.Decider;
 import org.uitto.replicated.internal.effect.Decision;
 

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.EventSourcedBehavior;
 import org.uitto.replicated.Inside;
-import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.PersistentBehavior;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.codec.NumberedEvent;
 import org.uitto.replicated.state.DurableStateBehavior;
 import scala.jdk.javaapi.CollectionConverters;
 

@@ -7,12 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
-import org.uitto.replicated.Rehearsal;
+import org.uitto.replicated.internal.behavior.Rehearsal;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReadIndex;
 import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
 
-@SuppressWarnings("deprecation") // The replacement of Rehearsal is in a module above this one.
 class LeadershipConfirmationsTest {
     private final LeadershipConfirmations confirmations = new LeadershipConfirmations();
     private final ReadBatch reads = new ReadBatch(

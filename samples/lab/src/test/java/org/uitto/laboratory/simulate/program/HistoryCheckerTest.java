@@ -17,8 +17,8 @@ import org.uitto.laboratory.simulate.program.ReferenceModel.Outcome;
 import org.uitto.laboratory.simulate.program.Values.Action;
 import org.uitto.laboratory.simulate.program.Values.Kind;
 import org.uitto.laboratory.simulate.program.Values.View;
-import org.uitto.replicated.NumberedEvent;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.codec.NumberedEvent;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 
 /** Shows that the checker notices each kind of wrong history. */

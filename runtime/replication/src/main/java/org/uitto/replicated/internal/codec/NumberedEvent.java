@@ -1,7 +1,6 @@
-package org.uitto.replicated;
+package org.uitto.replicated.internal.codec;
 
 import java.util.List;
-import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.RestingValue;
 
@@ -15,7 +14,6 @@ import org.uitto.kryo.RestingValue;
  * @param event the result of the behavior's event adapter
  * @param bytes {@code event} in serialized form, if the leader has needed that before it writes the log; otherwise null
  */
-@InternalApi
 public record NumberedEvent(
         long sequenceNr,
         List<String> tags,

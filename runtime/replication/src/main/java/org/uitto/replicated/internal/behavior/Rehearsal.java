@@ -1,4 +1,4 @@
-package org.uitto.replicated;
+package org.uitto.replicated.internal.behavior;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,24 +7,21 @@ import org.apache.pekko.actor.Nobody$;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
+import org.uitto.replicated.EventHandler;
+import org.uitto.replicated.Inside;
+import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.SentMessage;
+import org.uitto.replicated.Timers;
+import org.uitto.replicated.internal.codec.StoredValueCodec;
 import org.uitto.replicated.internal.effect.Decider;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
 
 /**
- * A synchronous test kit that runs a behavior's handlers one command at a time, without a Raft group. It also defines
- * the sequential semantics that a group must preserve. Handlers get a private copy of a mutable state, as on a node.
- * Effects are returned, not executed: nothing is sent, stored or run.
- *
- * <p>As for an entity, a command or an event after a deleted state finds the empty state. A state carries no sequence number, so
- * each call numbers its events from 1.
- *
- * @deprecated use {@code org.uitto.testkit.ReplicatedBehaviorTestKit}. It has the same methods, with {@code replyTo()} for {@link #asker}
+ * Runs a behavior's handlers one command at a time, without a Raft group. It implements {@code ReplicatedBehaviorTestKit},
+ * which documents it, and serves the tests of the modules below the test kit. Not thread-safe.
  */
-@Deprecated(since = "0.6.0")
-@InternalApi
 public final class Rehearsal<Command, Event, State> {
     private final ReplicatedBehavior<Command, Event, State> behavior;
     private final State emptyState;
@@ -34,11 +31,12 @@ public final class Rehearsal<Command, Event, State> {
 
     @SuppressWarnings("unchecked") // The guarded behavior decides with its own type arguments.
     private Rehearsal(ReplicatedBehavior<Command, Event, State> own, @Nullable ActorSystem<?> system) {
-        this.roundTrip = system == null ? null : ImplementationLoader.get().roundTrip(own, system);
-        this.behavior = ImplementationLoader.get().guard(own, system);
-        this.emptyState = behavior.emptyState();
+        this.roundTrip = system == null ? null : roundTrip(own, system);
+        this.behavior =
+                RehearsedBehavior.of(own, MutableStateCopier.exact(system).forUnitTest());
+        this.emptyState = Inside.emptyState(behavior);
         this.decider = (Decider<Command, Event, State>) behavior;
-        this.eventHandler = behavior.eventHandler();
+        this.eventHandler = Inside.eventHandler(behavior);
     }
 
     /**
@@ -71,21 +69,13 @@ public final class Rehearsal<Command, Event, State> {
     /** A reply and its recipient. */
     public record Reply(ActorRef<Object> replyTo, Object message) {}
 
-    /** Creates a test kit for {@code behavior}. The instance must not be used elsewhere. */
+    /** Wraps {@code behavior}, which must not be used elsewhere. */
     public static <Command, Event, State> Rehearsal<Command, Event, State> of(
             ReplicatedBehavior<Command, Event, State> behavior) {
         return new Rehearsal<>(behavior, null);
     }
 
-    /**
-     * Creates a test kit for {@code behavior} that uses real serialization: each command, event, state and reply is
-     * serialized and deserialized with the configuration of {@code system}. The behavior instance must not be used
-     * elsewhere.
-     *
-     * @throws IllegalArgumentException if a class is not registered for serialization; the message gives the fix.
-     *     {@link #handle} throws it too, if only an actual value reveals the missing class, or if an event, state or
-     *     reply does not survive the round trip
-     */
+    /** Like {@link #of(ReplicatedBehavior)}, but each value makes a round trip through the serialization of {@code system}. */
     public static <Command, Event, State> Rehearsal<Command, Event, State> of(
             ReplicatedBehavior<Command, Event, State> behavior, ActorSystem<?> system) {
         return new Rehearsal<>(behavior, system);
@@ -126,6 +116,19 @@ public final class Rehearsal<Command, Event, State> {
                 .toList();
     }
 
+    /** Returns a function from a value's role and the value to the copy that another node would have. */
+    private static BiFunction<String, Object, Object> roundTrip(
+            ReplicatedBehavior<?, ?, ?> behavior, ActorSystem<?> system) {
+        BehaviorSerializabilityCheck.missingForLog(system, behavior)
+                .or(() -> BehaviorSerializabilityCheck.missingForCommands(system, behavior))
+                .ifPresent(missing -> {
+                    throw new IllegalArgumentException(missing);
+                });
+        StoredValueCodec codec = new StoredValueCodec(system);
+        return (role, value) ->
+                role.equals("command") ? codec.read(codec.write(value)) : codec.checkedCopy(role, value);
+    }
+
     private Decision<Event, State> decide(State state, Command command) {
         Decision<Event, State> decision =
                 decider.decide(state, checked("command", command), event -> checked("event", event));
@@ -141,7 +144,7 @@ public final class Rehearsal<Command, Event, State> {
 
     /** Returns the timers that are active in {@code state}. */
     public Timers<Command> timers(State state) {
-        return behavior.timers(state);
+        return Inside.timers(behavior, state);
     }
 
     /** Returns the state after {@code event}. */

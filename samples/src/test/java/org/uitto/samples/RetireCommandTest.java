@@ -93,7 +93,7 @@ class RetireCommandTest {
             move(node, "anna", "1 Hidden Lane");
         }
         try (NodeInThisProcess node = start("")) {
-            node.runAsShown(Block.with("docs/operate/upgrade.md", "retire Customer"));
+            node.runAsShown(Block.with("docs/operate/restarts.md", "retire Customer"));
 
             assertEquals(List.of(), traces());
         }

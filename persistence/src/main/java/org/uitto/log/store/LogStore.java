@@ -253,7 +253,7 @@ public final class LogStore extends LogJournalActor {
         if (isRetired) {
             String reason = "The Raft log " + persistenceId + " cannot be used, because \"retire\" was interrupted and"
                     + " may have deleted a part of its entity type or actor. Deploy a release without that, and repeat"
-                    + " \"retire\" until it succeeds; see docs/operate/upgrade.md.";
+                    + " \"retire\" until it succeeds; see docs/operate/restarts.md.";
             owner.tell(new LogFailed(reason, new IllegalStateException(reason), false));
             getContext().stop(getSelf());
             return;

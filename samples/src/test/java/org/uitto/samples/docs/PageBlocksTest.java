@@ -40,7 +40,7 @@ class PageBlocksTest {
     private static final String MONITORING = "docs/operate/monitoring.md";
     private static final String MEMBERSHIP = "docs/operate/membership.md";
     private static final String MEMBERSHIP_REFERENCE = "docs/reference/membership.md";
-    private static final String UPGRADE = "docs/operate/upgrade.md";
+    private static final String RESTARTS = "docs/operate/restarts.md";
     private static final String CLI = "docs/reference/cli.md";
     private static final String JOURNALS = "docs/operate/journals.md";
     private static final String SECURITY = "docs/operate/security.md";
@@ -103,7 +103,7 @@ class PageBlocksTest {
                 new Step(MONITORING, "curl --fail http://127.0.0.1:7361/ready", runs()),
                 new Step(RUNBOOK, "backup all first.uitto", runs()),
                 new Step(RUNBOOK, "recover all", after(() -> Stream.of("b", "c").forEach(checkout::kill))),
-                new Step(UPGRADE, "until curl", PageBlocksTest::upgradeB),
+                new Step(RESTARTS, "until curl", PageBlocksTest::upgradeB),
                 new Step(MONITORING, "$ config/uitto groups --config", runs()),
                 new Step(CLI, "\"group\":\"counter\",\"node\"", runs()),
                 new Step(CLI, "groups --json", runs()),

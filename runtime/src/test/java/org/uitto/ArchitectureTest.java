@@ -47,6 +47,7 @@ import org.uitto.replicated.internal.behavior.HandlerRunner;
 import org.uitto.replicated.internal.behavior.Life;
 import org.uitto.replicated.internal.behavior.MutableStateCopier;
 import org.uitto.replicated.internal.behavior.SlicesMovedException;
+import org.uitto.replicated.internal.behavior.StateClassProvider;
 import org.uitto.replicated.internal.behavior.StateReplacement;
 import org.uitto.replicated.internal.behavior.StoredFormAdapter;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
@@ -342,6 +343,7 @@ class ArchitectureTest {
                             Life.class,
                             StateReplacement.class,
                             StoredFormAdapter.class,
+                            StateClassProvider.class,
                             KeyedCommand.class,
                             KeyScope.class,
                             MessageTable.class,

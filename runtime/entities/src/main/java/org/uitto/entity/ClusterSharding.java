@@ -22,6 +22,7 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.InternalApi;
 import org.slf4j.LoggerFactory;
 import org.uitto.Raft;
+import org.uitto.entity.internal.cascade.CascadeClient;
 import org.uitto.entity.internal.host.EntityCommands;
 import org.uitto.entity.internal.host.EntityInspector;
 import org.uitto.entity.internal.layout.GroupLayout;
@@ -33,6 +34,7 @@ import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeInfo;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.routing.SharedLogSettings;
+import org.uitto.entity.internal.table.Deletions;
 import org.uitto.entity.internal.unique.ConstraintGate;
 import org.uitto.entity.internal.unique.UniqueClient;
 import org.uitto.kryo.StoredValue;
@@ -212,6 +214,16 @@ public final class ClusterSharding implements Extension {
     @InternalApi
     public EntityTypeRouter groupsOf(EntityTypeKey<?> key) {
         return routers.apply(key);
+    }
+
+    /**
+     * Returns the means to delete a record with its children. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public Deletions deletions() {
+        return CascadeClient.of(system);
     }
 
     /** Replaces the routers, in a simulation whose nodes share this actor system. */

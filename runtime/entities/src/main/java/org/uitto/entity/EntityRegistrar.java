@@ -1,5 +1,7 @@
 package org.uitto.entity;
 
+import org.uitto.entity.internal.cascade.DeleteBatch;
+import org.uitto.entity.internal.cascade.DeleteRecord;
 import org.uitto.entity.internal.columns.Column;
 import org.uitto.entity.internal.layout.GroupLayout;
 import org.uitto.entity.internal.layout.Split;
@@ -151,6 +153,9 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(ScanMessage.ListRecords.class, 981);
         registrations.register(ScanMessage.CountRows.class, 982);
         registrations.register(ScanMessage.Listed.class, 983);
+        registrations.register(DeleteRecord.class, 330);
+        registrations.register(DeleteBatch.class, 331);
+        registrations.register(DeleteBatch.Planned.class, 332);
         registrations.register(
                 entityRefClass(),
                 499,

@@ -262,6 +262,24 @@ public abstract sealed class ReplicationException extends RuntimeException imple
         }
     }
 
+    /** The write would have left a reference of a table without its parent. It had no effect. The message names both records. */
+    public static final class BrokenReference extends Rejected {
+        private static final long serialVersionUID = 1;
+
+        private final String reference;
+
+        /** Creates the exception. */
+        public BrokenReference(String message, String reference) {
+            super(message);
+            this.reference = reference;
+        }
+
+        /** Returns the child's table and field, such as {@code Pet.ownerId}. */
+        public String reference() {
+            return reference;
+        }
+    }
+
     /** A write of a transaction has not agreed: it has neither persisted nor sent anything, or has replied with an error. The transaction had no effect. */
     public static final class Refused extends Rejected {
         private static final long serialVersionUID = 1;
@@ -301,7 +319,7 @@ public abstract sealed class ReplicationException extends RuntimeException imple
         }
     }
 
-    /** A unique constraint cannot be checked at present, for example because its index is being built. The command had no effect. */
+    /** A unique constraint or a reference cannot be checked at present, for example because its index is being built. The command had no effect. */
     public static final class UniqueUnavailable extends Rejected {
         private static final long serialVersionUID = 1;
 

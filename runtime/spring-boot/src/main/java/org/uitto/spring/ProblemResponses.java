@@ -70,6 +70,12 @@ final class ProblemResponses {
                 Objects.requireNonNull(response.getBody()).setProperty("constraint", duplicate.constraint());
                 yield response;
             }
+            case ReplicationException.BrokenReference broken -> {
+                var response =
+                        response(409, "The request would break the reference " + broken.reference() + ".", false);
+                Objects.requireNonNull(response.getBody()).setProperty("reference", broken.reference());
+                yield response;
+            }
             case ReplicationException.Conflict _ ->
                 response(409, "The data was changed by other requests at the same time.", isRead);
             case ReplicationException.Refused refused ->

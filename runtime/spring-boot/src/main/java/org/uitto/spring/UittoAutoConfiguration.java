@@ -26,7 +26,8 @@ import org.uitto.tracing.UittoTracing;
 /**
  * Starts an actor system from the properties {@code uitto.*} and {@code pekko.*}, and hosts each bean of type
  * {@link org.uitto.entity.Entity} or {@link org.uitto.ReplicatedActor} in it. Provides {@link ActorSystem}, {@link Raft}, {@link Transactions},
- * {@link BlockingTransactions} and {@link ClusterSharding} as beans. With {@code uitto.enabled=false}, it does nothing.
+ * {@link BlockingTransactions} and {@link ClusterSharding} as beans. It starts each {@link org.uitto.entity.Table} in the application's packages, whose
+ * {@code Records} and {@code BlockingRecords} are beans too. With {@code uitto.enabled=false}, it does nothing.
  */
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
 @Conditional(EnabledCondition.class)
@@ -36,6 +37,11 @@ public final class UittoAutoConfiguration {
     @Bean(UittoNode.BEAN)
     UittoNode uittoNode(ConfigurableApplicationContext context) {
         return new UittoNode(context);
+    }
+
+    @Bean
+    static TableBeans uittoTables(ConfigurableApplicationContext context) {
+        return new TableBeans(context);
     }
 
     @Bean(destroyMethod = "")

@@ -20,6 +20,7 @@ import org.uitto.Raft;
 import org.uitto.ReplicatedActor;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
+import org.uitto.entity.records.Tables;
 import org.uitto.settings.NodeConfig;
 
 /**
@@ -65,6 +66,7 @@ final class UittoNode implements SmartInitializingSingleton, DisposableBean {
 
     @Override
     public void afterSingletonsInstantiated() {
+        Tables.init(system, context.getBean(TableBeans.class).tables());
         hosted(Entity.class).forEach(entity -> ClusterSharding.get(system).init((Entity<?, ?>) entity));
         if (Raft.get(system).node().isPresent()) {
             hosted(ReplicatedActor.class).forEach(actor -> Raft.get(system).start((ReplicatedActor<?>) actor));

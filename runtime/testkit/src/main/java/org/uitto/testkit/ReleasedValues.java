@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.uitto.replicated.internal.codec.StoredValueCodec;
 import org.uitto.testkit.internal.released.ReleasedSchemas;
+import org.uitto.testkit.internal.released.ReleasedTables;
 import org.uitto.testkit.internal.support.ValueFormatter;
 import org.uitto.testkit.internal.world.SimulationConfig;
 import org.uitto.testkit.internal.world.World;
@@ -74,7 +75,7 @@ public final class ReleasedValues {
     /**
      * Adds the schemas of classes that Kryo or Jackson serializes, with those of their subtypes, fields and replies.
      *
-     * @param types behaviors, which stand for their commands, events and state; or any serialized classes and their interfaces
+     * @param types tables, whose names and keys are checked too; behaviors, which stand for their commands, events and state; or any serialized classes and their interfaces
      */
     public ReleasedValues classesOf(Class<?>... types) {
         return new ReleasedValues(
@@ -121,6 +122,9 @@ public final class ReleasedValues {
         ReleasedSchemas schemas = new ReleasedSchemas(system, values.values());
         List<String> lines = new ArrayList<>(schemas.newLines(roots, stored.schemas.values()));
         List<String> problems = new ArrayList<>(schemas.problemsOf(stored.schemas));
+        ReleasedTables tables = new ReleasedTables(roots);
+        lines.addAll(tables.newLines(stored.tables.values()));
+        problems.addAll(tables.problemsOf(stored.tables));
         if (!problems.isEmpty()) {
             problems.add(0, "Today's classes cannot read all that is described in " + file + ":");
             problems.add(
@@ -181,7 +185,7 @@ public final class ReleasedValues {
     }
 
     /** The values by their names, and the lines with schemas by their numbers. */
-    private record Contents(Map<String, String> values, Map<Integer, String> schemas) {}
+    private record Contents(Map<String, String> values, Map<Integer, String> schemas, Map<Integer, String> tables) {}
 
     private Contents stored() {
         List<String> lines;
@@ -192,12 +196,14 @@ public final class ReleasedValues {
         } catch (IOException e) {
             throw new UncheckedIOException(file + " can't be read as UTF-8", e);
         }
-        Contents stored = new Contents(new LinkedHashMap<>(), new LinkedHashMap<>());
+        Contents stored = new Contents(new LinkedHashMap<>(), new LinkedHashMap<>(), new LinkedHashMap<>());
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i).strip();
             int separatorAt = line.lastIndexOf(SEPARATOR);
             if (ReleasedSchemas.isSchema(line)) {
                 stored.schemas.put(i + 1, line);
+            } else if (ReleasedTables.isLine(line)) {
+                stored.tables.put(i + 1, line);
             } else if (separatorAt > 0 && !line.startsWith(COMMENT)) {
                 stored.values.put(line.substring(0, separatorAt), line.substring(separatorAt + SEPARATOR.length()));
             } else if (!line.isEmpty() && !line.startsWith(COMMENT)) {

@@ -161,7 +161,7 @@ public final class MoveCommand extends ClusterCommand {
                         + " s. Its commands wait meanwhile, and fail without effect after uitto.proxy.give-up-after. Other types continue.");
         plan.log()
                 .ifPresent(log -> printError("Warning: transactions of " + key.name() + " with the other types of "
-                        + log + " will be refused."));
+                        + log + " will be refused, and so will the writes that need a reference between them."));
         if (!plan.layout().vacated().isEmpty()) {
             printError(
                     "Warning: " + key.name() + " has moved before. Each move adds about 5 bytes to the offsets of its"

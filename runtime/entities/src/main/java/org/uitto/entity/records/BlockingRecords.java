@@ -100,6 +100,11 @@ public final class BlockingRecords<T> {
         return call(true, own -> own.delete(id));
     }
 
+    /** Deletes a record with a cascade of any size; see {@link Records#deleteInBatches}. */
+    public boolean deleteInBatches(String id) {
+        return call(true, true, own -> own.deleteInBatches(id));
+    }
+
     /** Reads the records whose indexed field has a value; see {@link Records#listBy}. */
     public Map<String, T> listBy(Field<T> field, @Nullable Object value) {
         return call(false, own -> own.listBy(field, value));

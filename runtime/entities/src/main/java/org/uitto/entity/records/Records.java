@@ -25,7 +25,9 @@ import org.uitto.entity.Key;
 import org.uitto.entity.Unique;
 import org.uitto.entity.View;
 import org.uitto.entity.ViewQuery;
+import org.uitto.entity.internal.table.Deletions;
 import org.uitto.entity.internal.table.FieldRef;
+import org.uitto.entity.internal.table.TableCatalog;
 import org.uitto.entity.records.RecordCall.Options;
 import org.uitto.entity.records.RecordCommand.Create;
 import org.uitto.entity.records.RecordCommand.Delete;
@@ -222,10 +224,36 @@ public final class Records<T> {
         return result;
     }
 
-    /** Deletes a record, and returns whether it existed. Its id can be used again. */
+    /**
+     * Deletes a record, and returns whether it existed. Its id can be used again. For a table, it applies the {@code onDelete} of each
+     * reference in the same transaction, and fails with an {@link IllegalStateException} if that would have more than 1,000 writes.
+     */
     public CompletionStage<Boolean> delete(String id) {
         requireNoTransaction();
-        return run(call -> call.ask(refFor(id), "delete", 0, Delete::new));
+        EntityRef<RecordCommand<T>> ref = refFor(id);
+        return run(call -> TableCatalog.of(system).cascades(typeKey)
+                ? deletions().atomically(typeKey, id, options.key(), options.fingerprint(), options.timeout())
+                : call.ask(ref, "delete", 0, Delete::new));
+    }
+
+    /**
+     * Like {@link #delete}, for a cascade of any size. It is not atomic: it deletes the children before their parents, in many
+     * transactions, each with the timeout. It never leaves an orphan. If it fails, repeat it.
+     *
+     * @throws InvalidArgumentException if this instance has an idempotency key
+     */
+    public CompletionStage<Boolean> deleteInBatches(String id) {
+        requireNoTransaction();
+        if (options.key().isPresent()) {
+            throw new InvalidArgumentException("deleteInBatches takes no idempotency key. Repeat it without one");
+        }
+        return TableCatalog.of(system).cascades(typeKey)
+                ? deletions().inBatches(typeKey, id, options.timeout(), options.executor())
+                : delete(id);
+    }
+
+    private Deletions deletions() {
+        return ClusterSharding.get(system).deletions();
     }
 
     /**

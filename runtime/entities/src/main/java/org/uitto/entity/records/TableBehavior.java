@@ -2,7 +2,7 @@ package org.uitto.entity.records;
 
 import org.uitto.entity.EntityContext;
 import org.uitto.replicated.KeepEvents;
-import org.uitto.replicated.internal.machine.StateClassProvider;
+import org.uitto.replicated.internal.behavior.StateClassProvider;
 
 /** The behavior of the records of a table, which takes their class as an argument. */
 final class TableBehavior<T> extends RecordBehavior<T> implements StateClassProvider {

@@ -54,9 +54,7 @@ public final class Tables {
             model.references()
                     .forEach(reference -> requireOneLog(system.settings().config(), reference));
         }
-        if (models.stream().anyMatch(model -> !model.references().isEmpty())) {
-            throw new UnsupportedOperationException("This version cannot enforce @References");
-        }
+
         TableCatalog catalog = TableCatalog.of(system);
         catalog.add(models);
         return models.stream()

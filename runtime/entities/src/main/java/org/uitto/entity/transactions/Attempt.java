@@ -26,10 +26,11 @@ import org.uitto.entity.View;
 import org.uitto.entity.ViewPage;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.ViewRow;
+import org.uitto.entity.internal.table.TableCatalog;
 import org.uitto.entity.records.RecordCommand;
 
 /** One run of a transaction's function. It keeps the records that it has read or written, so that it sees its own writes. Not thread-safe. */
-final class Attempt implements Transaction {
+final class Attempt implements Transaction, TableCatalog.Provider {
     private record Id(String type, String entityId) {
         Id(EntityTypeKey<?> type, String entityId) {
             this(type.name(), entityId);
@@ -370,7 +371,7 @@ final class Attempt implements Transaction {
     }
 
     @SuppressWarnings("unchecked") // The type stores this class.
-    private <T> void replace(EntityTypeKey<RecordCommand<T>> type, String id, T value) {
+    <T> void replace(EntityTypeKey<RecordCommand<T>> type, String id, T value) {
         Known known = Objects.requireNonNull(records.get(new Id(type, id)));
         Optional<T> received = known.isWritten || completeVersions.contains(known.version)
                 ? Optional.empty()
@@ -398,10 +399,37 @@ final class Attempt implements Transaction {
     public <T> boolean delete(EntityTypeKey<RecordCommand<T>> type, String id) {
         boolean exists = load(type, id).value.isPresent();
         if (exists) {
-            writes.add(type, id, new RecordCommand.Delete<>(client.noReplyTo()), true);
-            onWritten(type, id, Optional.empty());
+            remove(type, id);
+            if (catalog().cascades(type)) {
+                new Cascade(this, reads, catalog()).run(type, id);
+            }
         }
         return exists;
+    }
+
+    /** Deletes a record that exists, without its cascades. */
+    <T> void remove(EntityTypeKey<RecordCommand<T>> type, String id) {
+        writes.add(type, id, new RecordCommand.Delete<>(client.noReplyTo()), true);
+        onWritten(type, id, Optional.empty());
+    }
+
+    /** Returns the present values of the records that a query has selected, and of those that this attempt has written. They must not be changed. */
+    Map<String, Object> withWritten(EntityTypeKey<?> type, Set<String> selected) {
+        Map<String, Object> found = new LinkedHashMap<>(recordsOf(type, List.copyOf(selected)));
+        for (TransactionStep step : writes.steps) {
+            if (step.type().equals(type) && step.command() instanceof ShardingEnvelope<?> write) {
+                Known known = records.get(new Id(type, write.entityId()));
+                if (known != null) {
+                    known.value.ifPresent(value -> found.putIfAbsent(write.entityId(), value));
+                }
+            }
+        }
+        return found;
+    }
+
+    @Override
+    public TableCatalog catalog() {
+        return TableCatalog.of(client.node.system());
     }
 
     /** Returns the versions of the records of one class that this attempt has read. */

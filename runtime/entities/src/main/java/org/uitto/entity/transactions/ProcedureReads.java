@@ -44,10 +44,8 @@ final class ProcedureReads implements Reads {
     private void onValues(int values) {
         valueCount += values;
         if (valueCount > Procedure.MAX_READS) {
-            throw writes.abort(
-                    new IllegalStateException(
-                            "A procedure can read at most " + Procedure.MAX_READS
-                                    + " records and rows in all. Divide the work into several; see \"Large cascades\" in docs/guide/transactions.md."));
+            throw writes.abort(new IllegalStateException("A procedure can read at most " + Procedure.MAX_READS
+                    + " records and rows in all. " + writes.remedy));
         }
     }
 

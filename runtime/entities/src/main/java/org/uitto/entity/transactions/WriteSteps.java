@@ -34,6 +34,9 @@ final class WriteSteps implements Writes {
         READ
     }
 
+    static final String DEFAULT_REMEDY =
+            "Divide the work into several; see \"Large cascades\" in docs/guide/transactions.md.";
+
     final Purpose purpose;
     final List<TransactionStep> steps = new ArrayList<>(4);
 
@@ -52,6 +55,9 @@ final class WriteSteps implements Writes {
 
     /** Runs on the function's thread before each use of the transaction, and may end the attempt. */
     Runnable onUse = () -> {};
+
+    /** Ends the message about too many reads or writes. */
+    String remedy = DEFAULT_REMEDY;
 
     WriteSteps(TransactionClient client, Purpose purpose) {
         this.purpose = purpose;
@@ -124,8 +130,8 @@ final class WriteSteps implements Writes {
 
     void requireRoom(int count, String kind) {
         if (count >= MAX_STEPS) {
-            throw abort(new IllegalStateException("A transaction can have at most " + MAX_STEPS + " " + kind
-                    + ". Divide the work into several; see \"Large cascades\" in docs/guide/transactions.md."));
+            throw abort(new IllegalStateException(
+                    "A transaction can have at most " + MAX_STEPS + " " + kind + ". " + remedy));
         }
     }
 

@@ -8,6 +8,7 @@ import org.apache.pekko.annotation.DoNotInherit;
 import org.uitto.entity.EntityRef;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.records.RecordCommand;
+import org.uitto.entity.records.Tables;
 import org.uitto.replicated.ReplicationException;
 
 /**
@@ -51,5 +52,10 @@ public interface Writes {
     /** Returns the time by which scheduled calls are due. Unlike {@link Instant#now}, it follows a simulation or a {@code TestClock}. */
     default Instant now() {
         throw new UnsupportedOperationException("now");
+    }
+
+    /** Like {@link #create(EntityTypeKey, String, Object)}, for a table. */
+    default <T> Pending<Done> create(Class<T> table, String id, T value) {
+        return create(Tables.keyOf(table), id, value);
     }
 }

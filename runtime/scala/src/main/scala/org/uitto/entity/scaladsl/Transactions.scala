@@ -14,6 +14,7 @@ import scala.jdk.CollectionConverters._
 import scala.jdk.DurationConverters._
 import scala.jdk.FutureConverters._
 import scala.jdk.OptionConverters._
+import scala.reflect.ClassTag
 
 /** Runs transactions across the entities of one shared log; [[org.uitto.entity.transactions.Transactions]] describes each method. Immutable. */
 final class Transactions private (val asJava: javadsl.Transactions) {
@@ -100,6 +101,13 @@ final class Transaction private[scaladsl] (val asJava: javadsl.Transaction) exte
   def list[T](query: ViewQuery[_]): SeqMap[String, T] = VectorMap.from(asJava.list[T](query.asJava).asScala)
 
   def list[T](query: ViewQuery[_], limit: Int): SeqMap[String, T] = VectorMap.from(asJava.list[T](query.asJava, limit).asScala)
+
+  /** Returns the query of the index of a table's field. */
+  def query[T: ClassTag](field: String): ViewQuery[Done] = new ViewQuery(asJava.query[T](Tables.field[T](field)))
+
+  def listBy[T: ClassTag](field: String, value: Any): SeqMap[String, T] = VectorMap.from(asJava.listBy[T](Tables.field[T](field), value).asScala)
+
+  def findBy[T: ClassTag](field: String, value: Any, others: Any*): Option[T] = asJava.findBy[T](Tables.field[T](field), value, others: _*).toScala
 
   def rows[Value](query: ViewQuery[Value]): Seq[ViewRow[Value]] = asJava.rows(query.asJava).asScala.toVector.map(ViewQuery.rowOf(_))
 

@@ -13,6 +13,7 @@ import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityGroup;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.schedule.ScheduleClock;
+import org.uitto.entity.internal.table.TableCatalog;
 import org.uitto.entity.records.Sequence;
 import org.uitto.replicated.MessageStatus;
 import org.uitto.replicated.internal.effect.KeyScope;
@@ -44,12 +45,21 @@ public final class EntityCleaner {
     /**
      * Deletes the entities of all types that {@code system} has initialized, with their timers, rows and unique keys, and waits for that. Durable
      * messages are delivered first, or discarded if they have failed. Scheduled calls are discarded. Afterwards, this system can use its idempotency keys again, and its {@link TestClock} has the real time. Retained events,
-     * single actors and {@link Sequence}s stay.
+     * single actors and {@link Sequence}s stay. Only a leader in this system ignores the references of tables meanwhile.
      *
      * @param timeout for each request, and for starting another round of them
      * @throws IllegalStateException if entities or messages still appear after the timeout
      */
     public static void deleteAll(ActorSystem<?> system, Duration timeout) {
+        TableCatalog.of(system).setEmptying(true);
+        try {
+            deleteUntilEmpty(system, timeout);
+        } finally {
+            TableCatalog.of(system).setEmptying(false);
+        }
+    }
+
+    private static void deleteUntilEmpty(ActorSystem<?> system, Duration timeout) {
         EntityCleaner cleaner = new EntityCleaner(system, timeout);
         long endNanos = System.nanoTime() + timeout.toNanos();
         // One round can miss a message that moves between two groups.

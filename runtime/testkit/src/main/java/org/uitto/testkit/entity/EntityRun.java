@@ -30,6 +30,7 @@ import org.uitto.entity.View;
 import org.uitto.entity.ViewPage;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.ViewRow;
+import org.uitto.entity.internal.cascade.CascadeClient;
 import org.uitto.entity.internal.schedule.ScheduleClock;
 import org.uitto.entity.records.RecordCommand;
 import org.uitto.entity.records.Records;
@@ -73,6 +74,7 @@ public final class EntityRun {
         this.cluster = cluster;
         this.world = cluster.world();
         this.random = world.random("script");
+        CascadeClient.of(cluster.system().system()).sendWith(this::transactions);
         settle();
         cluster.faults().activate(plan.isRough(), UnaryOperator.identity());
         for (long nanos = 0; nanos < FAULTS_DURATION.toNanos(); nanos += FAULTS_INTERVAL.toNanos()) {
@@ -101,6 +103,11 @@ public final class EntityRun {
     /** Returns the records that a client has. Pass the results to {@link #await}. They may fail because of a fault. */
     public <T> Records<T> records(EntityTypeKey<RecordCommand<T>> typeKey) {
         return Records.of(cluster.system().system(), typeKey);
+    }
+
+    /** Like {@link #records(EntityTypeKey)}, for a table. */
+    public <T> Records<T> records(Class<T> table) {
+        return Records.of(cluster.system().system(), table);
     }
 
     /**

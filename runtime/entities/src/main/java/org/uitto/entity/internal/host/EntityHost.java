@@ -15,6 +15,7 @@ import org.uitto.entity.internal.layout.SliceRange;
 import org.uitto.entity.internal.storage.CopyState;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.SplitState;
+import org.uitto.entity.internal.table.Reference;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.ReplicatedBehavior;
@@ -39,6 +40,7 @@ public final class EntityHost<Command> extends DecidingBehavior<EntityCommand<Co
     final List<Class<?>> hostedClasses;
     final List<View<?, ?>> views;
     final List<Unique<?>> constraints;
+    final boolean hasUniqueKeys;
     final int maxActiveCount;
     final EntityHostParameters setup;
     private final ActorSystem<?> system;
@@ -62,6 +64,7 @@ public final class EntityHost<Command> extends DecidingBehavior<EntityCommand<Co
         this.hostedClasses = inspector.hostedClasses();
         this.views = views;
         this.constraints = constraints;
+        this.hasUniqueKeys = constraints.stream().anyMatch(each -> !Reference.isConstraintName(each.name()));
         this.maxActiveCount = CacheBudget.get(system).maxCount;
         this.setup = setup;
     }

@@ -61,6 +61,7 @@ import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.machine.DeferredReply;
 import org.uitto.replicated.internal.machine.Mailboxes;
+import org.uitto.replicated.internal.machine.PartCheck;
 import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.machine.ReplicaNotice;
 import org.uitto.replicated.internal.machine.StateMachine;
@@ -93,6 +94,11 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     private final EntityStore store;
     private final UniqueKeys unique;
     private final ViewFunctions views;
+
+    /** Null without references, and in a test kit without a log. */
+    private final @Nullable ReferenceCheck references;
+
+    private boolean isInSharedLog;
 
     // Null in a test kit, which retains no events.
     private final @Nullable RebuildHandler<Command> rebuilds;
@@ -136,6 +142,7 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         this.store = new EntityStore(key, context, storeHost, new IndexedViews(key, context, storeHost, views));
         active.setPassivatesEarly(!store.usesDisk());
         this.unique = new UniqueKeys(key, definition.constraints, context, active::compute, store);
+        this.references = context.storage() == null ? null : ReferenceCheck.of(key, context.system(), unique);
         this.events =
                 new EntityEventHandler<>(key, codec, active, store.versions().differences());
         if (context.storage() != null) {
@@ -196,6 +203,9 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
         Decision<EntityEvent, EntityTable> decision = unique.complete(entities, events.withEndOfLife(own))
                 .withGrowth(() ->
                         isExempt(command) ? -1 : EntityGrowth.of(key, codec, entities, own.events(), own.state()));
+        if (references != null && !isInSharedLog) {
+            references.checkAlone(entities, decision);
+        }
         // The next command may start an activation, which must not act on an uncommitted deletion or import.
         boolean replacesState = activatedBy(command) == null && EntityEnvelopes.addresseeOf(command) != null;
 
@@ -674,5 +684,16 @@ final class EntityStateMachine<Command> implements StateMachine<EntityCommand<Co
     @Override
     public Constraints constraints(EntityTable entities) {
         return entities.isOutOfService() ? Constraints.NONE : unique.requests().status(entities);
+    }
+
+    @Override
+    public @Nullable PartCheck joinLog() {
+        isInSharedLog = true;
+        return references;
+    }
+
+    @Override
+    public Optional<String> constraintOn(EntityTable entities, String type) {
+        return entities.isOutOfService() ? Optional.empty() : unique.referenceWith(entities, type);
     }
 }

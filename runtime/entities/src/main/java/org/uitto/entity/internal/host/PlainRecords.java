@@ -15,7 +15,7 @@ import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.ReplicatedBehavior;
-import org.uitto.replicated.internal.machine.StateClassProvider;
+import org.uitto.replicated.internal.behavior.StateClassProvider;
 
 /**
  * Handles the commands of records without activating them. A record is <em>plain</em> if its subclass of {@link

@@ -25,7 +25,7 @@ record StoreHost<Command>(EntityHost<Command> definition, ActorSystem<?> system,
         if (id != null) {
             keys.accept(id);
         }
-        if (id != null && !definition.constraints.isEmpty() && !(commandOrEvent instanceof EntityEvent)) {
+        if (id != null && definition.hasUniqueKeys && !(commandOrEvent instanceof EntityEvent)) {
             keys.accept(UniqueRows.keysOf(id));
         }
         EntityCommands.otherKeysOf(definition.key, table, commandOrEvent).forEach(keys);

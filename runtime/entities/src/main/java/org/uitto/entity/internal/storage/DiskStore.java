@@ -229,7 +229,7 @@ public final class DiskStore implements StoredRows.Source {
                 }));
     }
 
-    void loadNow(EntityTable table, List<Object> keys) {
+    public void loadNow(EntityTable table, List<Object> keys) {
         readOnReplica(view -> {
             loaded.loadNow(view, table, keys);
             return true;

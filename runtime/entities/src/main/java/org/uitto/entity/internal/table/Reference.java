@@ -17,6 +17,8 @@ import org.uitto.entity.References;
 import org.uitto.entity.References.OnDelete;
 import org.uitto.entity.View;
 import org.uitto.entity.ViewQuery;
+import org.uitto.replicated.internal.protocol.ErrorCode;
+import org.uitto.replicated.internal.protocol.Rejection;
 
 /**
  * A foreign key; see {@code docs/internals/mechanisms/tables.md}. Thread-safe.
@@ -114,6 +116,32 @@ public record Reference(
     /** Returns a copy of a record that no longer refers to these parents. */
     public Object cleared(Object record, Set<String> parentIds) {
         return field.without(record, value -> value != null && parentIds.contains(value.toString()));
+    }
+
+    /** Returns the rejection of a write that gives a child a missing parent. */
+    public Rejection missingParent(String childId, String parentId) {
+        return broken(
+                childId, "would refer to the missing", parentId, "Create that first, or in the same transaction.");
+    }
+
+    /** Returns the rejection of a deletion that leaves a child. */
+    public Rejection remainingChild(String childId, String parentId) {
+        return broken(
+                childId,
+                "still refers to",
+                parentId,
+                "Delete or change the records that refer to it first."
+                        + (onDelete == OnDelete.RESTRICT
+                                ? ""
+                                : " Only the delete of Records and of a transaction applies onDelete, in a process that"
+                                        + " has called Tables.init."));
+    }
+
+    private Rejection broken(String childId, String verb, String parentId, String remedy) {
+        return new Rejection(
+                ErrorCode.BROKEN_REFERENCE,
+                "Broken reference \"" + this + "\": " + child.name() + " \"" + childId + "\" " + verb + " "
+                        + parent.name() + " \"" + parentId + "\". Nothing was persisted. " + remedy);
     }
 
     /** Returns the name that messages have. It identifies the reference within a release. */

@@ -7,6 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Unique;
+import org.uitto.entity.internal.table.Reference;
 
 /**
  * The replicated state of one version of a constraint. It is kept after its removal, so its position in the group's list identifies it.
@@ -36,6 +37,16 @@ record Constraint(
 
     boolean is(String otherName, int otherVersion) {
         return version == otherVersion && name.equals(otherName);
+    }
+
+    /** Returns whether it stands for a reference of a table. It then has no keys, and so needs no pass. */
+    boolean isReference() {
+        return Reference.isConstraintName(name);
+    }
+
+    /** Returns whether it is active, and has an index. */
+    boolean hasKeys() {
+        return isActive && !isReference();
     }
 
     boolean isFinished() {

@@ -8,6 +8,8 @@ import org.uitto.entity.Unique;
 import org.uitto.entity.internal.layout.Split;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.storage.UniqueRows;
+import org.uitto.entity.internal.table.Reference;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
@@ -19,23 +21,31 @@ final class Declarations {
 
     final EntityTypeKey<?> type;
     final List<Unique<?>> all;
+
+    /** Those that stand for no reference. */
+    final List<Unique<?>> withKeys;
+
     final StateMachineContext context;
     final long release;
 
     // The last row that was parsed, and its contents.
     private byte @Nullable [] row;
     private List<Constraint> parsed = List.of();
+    private boolean areOnlyReferencesStored;
 
     Declarations(EntityTypeKey<?> type, List<Unique<?>> all, StateMachineContext context) {
         this.type = type;
         this.all = all;
+        this.withKeys = all.stream()
+                .filter(each -> !Reference.isConstraintName(each.name()))
+                .toList();
         this.context = context;
         this.release = isChecked() ? ReleaseId.of(context.system()) : Constraint.NO_RELEASE;
     }
 
     /** Returns whether there are functions, and a replica whose index they can be compared with. */
     boolean isChecked() {
-        return !all.isEmpty() && context.storage() != null;
+        return !withKeys.isEmpty() && context.storage() != null;
     }
 
     @SuppressWarnings("ReferenceEquality")
@@ -44,8 +54,17 @@ final class Declarations {
         if (current != row) {
             row = current;
             parsed = current == null ? List.of() : Constraint.listOf(current);
+            areOnlyReferencesStored = withKeys.isEmpty()
+                    && parsed.stream().allMatch(each -> each.isFinished() && !lacks(each))
+                    && parsed.stream().filter(Constraint::isActive).count() == all.size();
         }
         return parsed;
+    }
+
+    /** Returns whether the type declares only references, and stores exactly these. Its commands then need no work. */
+    boolean hasOnlyReferences(EntityTable table) {
+        var _ = storedIn(table);
+        return areOnlyReferencesStored;
     }
 
     /** Returns whether the type has neither a constraint nor rows of a former one. */
@@ -72,7 +91,7 @@ final class Declarations {
     }
 
     boolean enforces(Constraint stored) {
-        return stored.isActive() && !lacks(stored);
+        return stored.hasKeys() && !lacks(stored);
     }
 
     /** Returns whether the rows of a declared constraint may be those of another release's function. */
@@ -93,13 +112,15 @@ final class Declarations {
     /** Returns the constraints after this node, as the leader, has added and removed what it may. */
     List<Constraint> plan(EntityTable table) {
         List<Constraint> planned = new ArrayList<>(storedIn(table));
-        planned.replaceAll(each -> lacks(each) && mayRemove(each) ? each.withProgress(false, 0) : each);
+        planned.replaceAll(each -> lacks(each) && mayRemove(each)
+                ? each.withProgress(false, each.isReference() ? EntityTypeKey.SLICES : 0)
+                : each);
         // The other release must not trust the rows that this one writes either.
         planned.replaceAll(each -> isUnconfirmed(each) ? each.withRelease(Constraint.NO_RELEASE) : each);
         for (Unique<?> declared : all) {
             int number = numberOf(planned, declared.name(), declared.version());
             if ((number >= 0 && planned.get(number).isActive())
-                    || obstacle(table) != null
+                    || obstacle(table, declared.name()) != null
                     || planned.stream().anyMatch(this::lacks)) {
                 continue;
             } else if (number < 0) {
@@ -111,10 +132,10 @@ final class Declarations {
                         .orElse(0);
                 planned.add(Constraint.inactive(declared).removableUntil(removableUntilMillis));
             }
+            Constraint added = planned.get(number);
             planned.set(
                     number,
-                    planned.get(number)
-                            .withProgress(true, table.count() == 0 ? EntityTypeKey.SLICES : 0)
+                    added.withProgress(true, table.count() == 0 || added.isReference() ? EntityTypeKey.SLICES : 0)
                             .withRelease(release));
         }
         return planned;
@@ -144,6 +165,14 @@ final class Declarations {
             return "is in another group, because its type has moved";
         }
         return null;
+    }
+
+    /** Like {@link #obstacle(EntityTable)}, for one constraint. Uitto 0.8 would delete a parent whose reference it lacks. */
+    @Nullable
+    String obstacle(EntityTable table, String name) {
+        return Reference.isConstraintName(name) && context.protocolVersion().getAsInt() < ProtocolVersion.NINTH
+                ? "needs protocol version 9. Update all nodes with a release without it, then run \"uitto upgrade\""
+                : obstacle(table);
     }
 
     /** Returns why an entity may have a key that the index lacks; null if none can. */
@@ -198,6 +227,9 @@ final class Declarations {
     Rejection unavailable(String name, int version, String predicate) {
         return new Rejection(
                 ErrorCode.UNIQUE_UNAVAILABLE,
-                "Unique constraint " + name + " (version " + version + ") of " + type.name() + " " + predicate + ".");
+                (Reference.isConstraintName(name)
+                                ? "Reference " + name
+                                : "Unique constraint " + name + " (version " + version + ")")
+                        + " of " + type.name() + " " + predicate + ".");
     }
 }

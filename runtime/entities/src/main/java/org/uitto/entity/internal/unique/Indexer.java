@@ -107,7 +107,7 @@ final class Indexer {
         boolean mayRead = !coversAll && constraint.count(IndexedKey.Kind.UNREADABLE) > 0;
         return !constraint.isFinished()
                 || declarations.isUnconfirmed(constraint)
-                || (constraint.isActive() && (!isVerified || mayRead));
+                || (constraint.hasKeys() && (!isVerified || mayRead));
     }
 
     private List<Constraint> plan(EntityTable table) {
@@ -156,7 +156,7 @@ final class Indexer {
                     ? isFromStash
                     : each.isBuilding()
                             ? isFromStash || table.count() <= MAX_AWAITED_ENTITIES
-                            : each.isActive() && !isVerified && !hasSample;
+                            : each.hasKeys() && !isVerified && !hasSample;
             waits |= declarations.isUnconfirmed(each)
                     && (isFromStash || table.count() <= MAX_AWAITED_ENTITIES || claimants.contains(id));
         }
@@ -187,7 +187,7 @@ final class Indexer {
         if (isRunning) {
             boolean verifies = update.constraints.stream()
                     .anyMatch(each ->
-                            declarations.isUnconfirmed(each) || (!isVerified && each.isActive() && each.isFinished()));
+                            declarations.isUnconfirmed(each) || (!isVerified && each.hasKeys() && each.isFinished()));
             int first = verifies
                     ? 0
                     : update.constraints.stream()

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.entity.Unique;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.FailedEntityRecord;
+import org.uitto.entity.internal.table.Reference;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 
 /** Calls the functions of the constraints for one version of one entity. Not thread-safe. */
@@ -24,7 +25,7 @@ final class KeyFunctions {
 
     @Nullable
     IndexedKey keyIn(Unique<?> constraint) {
-        if (record == null) {
+        if (record == null || Reference.isConstraintName(constraint.name())) {
             return null;
         } else if (record instanceof FailedEntityRecord failed) {
             error = failed.failure().text();

@@ -2,6 +2,7 @@ package org.uitto.entity.internal.unique;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityCommand;
@@ -12,6 +13,7 @@ import org.uitto.entity.internal.layout.Split;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityStore;
 import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.table.Reference;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.machine.Mailboxes;
@@ -64,7 +66,10 @@ public final class UniqueKeys {
         }
         for (EntityEvent event : decision.events()) {
             if (changesState(event)) {
-                return update(before, decision.state(), event.entityId(), true).appendTo(decision);
+                return declarations.hasOnlyReferences(before)
+                        ? decision
+                        : update(before, decision.state(), event.entityId(), true)
+                                .appendTo(decision);
             } else if (event instanceof EntityEvent.SplitUpdated updated
                     && updated.split().phase() == Split.Phase.PLANNED
                     && !updated.split().isMove()
@@ -77,6 +82,25 @@ public final class UniqueKeys {
         return decision;
     }
 
+    /** Returns whether the group has stored a reference. If it has not, that starts now. */
+    public boolean hasStored(EntityTable table, Reference reference) {
+        List<Constraint> stored = declarations.storedIn(table);
+        int number = Declarations.numberOf(stored, reference.constraintName(), 1);
+        if (number >= 0 && stored.get(number).isActive()) {
+            return true;
+        }
+        indexIfDue(table); // The protocol version may have advanced since the last entry of this type.
+        return false;
+    }
+
+    /** Returns the name of a stored reference from or to another type. */
+    public Optional<String> referenceWith(EntityTable table, String type) {
+        return declarations.storedIn(table).stream()
+                .filter(each -> each.isActive() && Reference.involves(each.name(), type))
+                .map(Constraint::name)
+                .findFirst();
+    }
+
     /** Returns {@code after} with the rows that follow from {@code event}, for a test kit without a log. */
     public EntityTable follow(EntityTable before, EntityEvent event, EntityTable after) {
         return declarations.isUnused(before) || !changesState(event)
@@ -86,7 +110,8 @@ public final class UniqueKeys {
                         .state();
     }
 
-    private static boolean changesState(EntityEvent event) {
+    /** Returns whether an event creates, changes or deletes its entity. */
+    public static boolean changesState(EntityEvent event) {
         return event instanceof EntityEvent.Happened || event instanceof EntityEvent.Deleted;
     }
 
@@ -96,15 +121,22 @@ public final class UniqueKeys {
         if (indexer == null && constraints.isEmpty()) { // In a test kit.
             constraints.addAll(declarations.plan(before));
         }
+        EntityRecord record = after.findOwned(declarations.type, id);
+        // A deletion can only free keys, but it can break a reference.
+        requireDeclared(
+                record != null
+                        ? constraints
+                        : constraints.stream().filter(Constraint::isReference).toList());
+        if (declarations.withKeys.isEmpty()
+                && constraints.stream().allMatch(each -> !each.hasKeys() && each.isFinished())) {
+            return update;
+        }
         @Nullable IndexedKey[] stored = update.keysOf(id);
         @Nullable IndexedKey[] keys = new IndexedKey[stored.length];
-        EntityRecord record = after.findOwned(declarations.type, id);
-        if (record != null) {
-            requireDeclared(constraints);
-        }
+
         KeyFunctions functions = new KeyFunctions(states, id, record);
         boolean areAllKnown = true;
-        for (Unique<?> declared : declarations.all) {
+        for (Unique<?> declared : declarations.withKeys) {
             int number = Declarations.numberOf(constraints, declared.name(), declared.version());
             Constraint active = number >= 0 && constraints.get(number).isActive() ? constraints.get(number) : null;
             IndexedKey key = functions.keyIn(declared);
@@ -203,7 +235,11 @@ public final class UniqueKeys {
     /** Returns the task that makes the commands of an entity wait for the index; null if they need not. */
     public <Command> @Nullable EntityCommand<Command> prerequisite(
             EntityTable table, @Nullable String id, boolean isFromStash) {
-        return indexer == null || id == null || id.isEmpty() || declarations.isUnused(table)
+        return indexer == null
+                        || id == null
+                        || id.isEmpty()
+                        || declarations.isUnused(table)
+                        || declarations.hasOnlyReferences(table)
                 ? null
                 : indexer.prerequisite(table, id, isFromStash);
     }

@@ -85,7 +85,7 @@ public final class UniqueRequests {
 
     public Decision<EntityEvent, EntityTable> onGetEnforcement(
             EntityTable table, UniqueCommand.GetEnforcement<?> query) {
-        String obstacle = declarations.obstacle(table);
+        String obstacle = declarations.obstacle(table, query.name());
         if (obstacle != null) {
             throw new RejectionException(declarations.unavailable(query.name(), query.version(), obstacle));
         }
@@ -200,9 +200,9 @@ public final class UniqueRequests {
             }
         }
         var storage = declarations.context.storage();
-        String obstacle =
-                storage != null && storage.isVersionKnown().getAsBoolean() ? declarations.obstacle(table) : null;
+        boolean isVersionKnown = storage != null && storage.isVersionKnown().getAsBoolean();
         for (Constraint each : listed) {
+            String obstacle = isVersionKnown ? declarations.obstacle(table, each.name()) : null;
             String ofRelease = declarations.lacks(each) && !declarations.mayRemove(each)
                     ? declarations.undeclared(each)
                     : Optional.ofNullable(obstacle)

@@ -25,7 +25,6 @@ import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect;
 import org.uitto.replicated.internal.effect.PostCommitSideEffect.Send;
 import org.uitto.replicated.internal.effect.Step;
-import org.uitto.replicated.internal.machine.StateClassProvider;
 import org.uitto.replicated.state.DurableStateBehavior;
 
 /**

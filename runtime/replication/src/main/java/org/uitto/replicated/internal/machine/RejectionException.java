@@ -22,8 +22,10 @@ public final class RejectionException extends IllegalStateException {
     /** Returns the exception that a proxy would report, for a test kit without one. */
     public ReplicationException forCaller() {
         String text = rejection().message();
-        return code == ErrorCode.DUPLICATE_KEY
-                ? new ReplicationException.DuplicateKey(text, Rejection.constraintIn(text))
-                : new ReplicationException.Rejected(text);
+        return switch (code) {
+            case DUPLICATE_KEY -> new ReplicationException.DuplicateKey(text, Rejection.constraintIn(text));
+            case BROKEN_REFERENCE -> new ReplicationException.BrokenReference(text, Rejection.constraintIn(text));
+            default -> new ReplicationException.Rejected(text);
+        };
     }
 }

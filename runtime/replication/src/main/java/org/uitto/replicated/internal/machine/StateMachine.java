@@ -79,6 +79,16 @@ public interface StateMachine<Command, Event, State> {
         return Constraints.NONE;
     }
 
+    /** Called once if this is a part of a shared log, which then runs the returned check; null if it needs none. */
+    default @Nullable PartCheck joinLog() {
+        return null;
+    }
+
+    /** Returns the name of a stored constraint that depends on another entity type, if there is one. */
+    default Optional<String> constraintOn(State state, String type) {
+        return Optional.empty();
+    }
+
     /** Returns null unless this is the state machine of a shared log. */
     default @Nullable Parts<State> parts() {
         return null;

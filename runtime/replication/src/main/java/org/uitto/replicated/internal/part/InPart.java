@@ -28,6 +28,11 @@ public record InPart(String part, Object value) implements Envelope {
         return end < 0 ? key : key.substring(0, end);
     }
 
+    /** Returns the name of the entity type that a part has, also after a move. */
+    public static String typeOf(String part) {
+        return part.substring(part.indexOf('-') + 1);
+    }
+
     /** Returns {@code value} without its part, if it has one. */
     public static Object unwrap(Object value) {
         return value instanceof InPart inPart ? inPart.value : value;

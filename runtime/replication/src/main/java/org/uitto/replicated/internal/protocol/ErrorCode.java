@@ -44,6 +44,9 @@ public enum ErrorCode {
     DUPLICATE_KEY(30),
     /** A unique constraint cannot be checked at present. */
     UNIQUE_UNAVAILABLE(31),
+    /** A reference of a table would lack its parent. The first quoted text of the message names the reference. */
+    BROKEN_REFERENCE(32),
+
     /** The leader's release does not declare a constraint that the group or the sender has. */
     UNIQUE_UNDECLARED(71, UNIQUE_UNAVAILABLE),
 

@@ -24,7 +24,7 @@ public record Rejection(ErrorCode code, String message) {
                 ErrorCode.DUPLICATE_KEY, "Duplicate key in unique constraint \"" + constraint + "\" " + details);
     }
 
-    /** Returns the constraint in a message of {@link #duplicateKey}. */
+    /** Returns the constraint in a message of {@link #duplicateKey}, or the reference in one of a broken reference. */
     public static String constraintIn(String message) {
         int start = message.indexOf('"') + 1;
         return message.substring(start, Math.max(start, message.indexOf('"', start)));

@@ -54,6 +54,8 @@ final class FailureReporter {
                 new ReplicationException.ViewUnavailable(failed.message(), failed.code() == ErrorCode.READ_DELAYED);
             case DUPLICATE_KEY ->
                 new ReplicationException.DuplicateKey(failed.message(), Rejection.constraintIn(failed.message()));
+            case BROKEN_REFERENCE ->
+                new ReplicationException.BrokenReference(failed.message(), Rejection.constraintIn(failed.message()));
             case UNIQUE_UNAVAILABLE, UNIQUE_UNDECLARED -> new ReplicationException.UniqueUnavailable(failed.message());
             case PART_UNAVAILABLE, PART_STARTING -> new ReplicationException.NotLeader(failed.message());
             default -> new ReplicationException.Rejected(failed.message());

@@ -15,6 +15,7 @@ import org.uitto.replicated.internal.idempotency.KeyTask;
 import org.uitto.replicated.internal.machine.ActorWithRows;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.EntityAddressing.Address;
+import org.uitto.replicated.internal.machine.PartCheck;
 import org.uitto.replicated.internal.machine.Parts;
 import org.uitto.replicated.internal.machine.ReplicaNotice;
 import org.uitto.replicated.internal.machine.RowsChanged;
@@ -194,6 +195,16 @@ final class RowStateMachine implements StateMachine<Object, Object, Object> {
     @Override
     public Constraints constraints(Object state) {
         return machine.constraints(unwrap(state));
+    }
+
+    @Override
+    public @Nullable PartCheck joinLog() {
+        return machine.joinLog();
+    }
+
+    @Override
+    public Optional<String> constraintOn(Object state, String type) {
+        return machine.constraintOn(unwrap(state), type);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.shared;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -7,6 +8,7 @@ import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
 import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.tls.internal.operator.OperatorAccess;
 
@@ -36,12 +38,13 @@ final class CatalogHandler {
         return decide(state, events, add.replyTo());
     }
 
-    Decision<Object, SharedState> retirePart(SharedState state, LogCommand.RetirePart retire) {
+    Decision<Object, SharedState> retirePart(SharedState state, LogCommand.RetirePart retire, PartRunners runners) {
         Optional<String> refusal = OperatorAccess.get(context.system())
                 .tokenRefusal(retire.token())
                 .or(() -> Optional.of("The leader still runs " + retire.part()
                                 + ". First deploy a release without it to all nodes")
-                        .filter(_ -> log.types().containsKey(retire.part())));
+                        .filter(_ -> log.types().containsKey(retire.part())))
+                .or(() -> referenceTo(state, InPart.typeOf(retire.part()), runners));
         if (refusal.isPresent()) {
             throw new RejectionException(Rejection.of(refusal.get() + "."));
         }
@@ -49,6 +52,18 @@ final class CatalogHandler {
                 ? List.of()
                 : List.of(new LogCommand.PartRetired(retire.part()));
         return decide(state, events, retire.replyTo());
+    }
+
+    private static Optional<String> referenceTo(SharedState state, String type, PartRunners runners) {
+        List<String> found = new ArrayList<>();
+        runners.forEach(
+                state,
+                (runner, own) -> runner.machine
+                        .constraintOn(own, type)
+                        .ifPresent(name ->
+                                found.add("A reference still names " + type + ". First remove it, with \"uitto unique "
+                                        + InPart.typeOf(runner.row.name()) + " --allow-removal " + name + "\"")));
+        return found.stream().findFirst();
     }
 
     /** Replies with the names in the catalog after {@code events}. */

@@ -17,6 +17,7 @@ import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.replicated.internal.codec.StateCodec;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
+import org.uitto.replicated.internal.machine.PartCheck;
 import org.uitto.replicated.internal.machine.ReplicaNotice;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateMachineContext;
@@ -37,6 +38,7 @@ final class PartRunner {
     private static final int BYTES_PER_STEP = 4 << 20;
 
     final Row row;
+    final @Nullable PartCheck check;
     final StateMachineDefinition<?, ?, ?> definition;
     final StateMachine<Object, Object, Object> machine;
     final StateStore<Object> store;
@@ -74,6 +76,7 @@ final class PartRunner {
         this.replica = setup().replica();
         this.machine = host.create(row.name(), definition, context);
         this.store = Objects.requireNonNull(machine.store());
+        this.check = machine.joinLog();
     }
 
     private StateStore.Setup setup() {

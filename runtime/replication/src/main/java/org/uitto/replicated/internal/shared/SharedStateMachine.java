@@ -153,6 +153,15 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
     @Override
     public Decision<Object, SharedState> handle(SharedState state, Object command) {
         handled.clear();
+        Decision<Object, SharedState> decision = dispatch(state, command);
+        if (!decision.events().isEmpty()) {
+            DecisionCheck check = new DecisionCheck(runners, state, decision.state());
+            handled.forEach(each -> check.run(each.runner(), each.decision().events()));
+        }
+        return decision;
+    }
+
+    private Decision<Object, SharedState> dispatch(SharedState state, Object command) {
         Object plain = command instanceof Traced traced ? traced.command() : command;
         Handling trace = command instanceof Traced traced ? traced.trace() : Handling.NONE;
         return switch (plain) {
@@ -198,7 +207,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         return switch (command) {
             case LogCommand.AddParts add -> catalog.addParts(state, add);
             case LogCommand.GetParts query -> read(state, query);
-            case LogCommand.RetirePart retire -> catalog.retirePart(state, retire);
+            case LogCommand.RetirePart retire -> catalog.retirePart(state, retire, runners);
             case LogCommand.RepeatPurge purge ->
                 Decision.<Object, SharedState>none(state).withEvents(List.of(purge), state);
         };
@@ -346,8 +355,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
         String entityId = log.addressing.erasedBy(command);
         return entityId == null
                 ? OptionalLong.empty()
-                : OptionalLong.of(
-                        ResultSources.of(command.part().substring(command.part().indexOf('-') + 1), entityId));
+                : OptionalLong.of(ResultSources.of(InPart.typeOf(command.part()), entityId));
     }
 
     /** An erasure waits until the results and the scheduled calls of its transactions are dropped. Only those of protocol version 9 can be found. */

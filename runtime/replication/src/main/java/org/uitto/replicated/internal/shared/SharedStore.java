@@ -149,6 +149,9 @@ final class SharedStore implements StateStore<SharedState> {
         if (runner != null && runner.store.usesDisk()) {
             byPart.computeIfAbsent(runner, _ -> new ArrayList<>()).add(runners.decoded(value));
         }
+        if (runner != null && runner.check != null) {
+            runner.check.forEachRead(value.value(), (part, read) -> addIfOnDisk(new InPart(part, read), byPart));
+        }
     }
 
     @Override

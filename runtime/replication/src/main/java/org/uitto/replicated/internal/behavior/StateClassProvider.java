@@ -1,4 +1,4 @@
-package org.uitto.replicated.internal.machine;
+package org.uitto.replicated.internal.behavior;
 
 /** A behavior of Uitto that serves many classes of states, so that its type arguments do not show the class. */
 public interface StateClassProvider {

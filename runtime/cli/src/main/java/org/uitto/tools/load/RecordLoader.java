@@ -214,8 +214,7 @@ public final class RecordLoader {
             StatusReply<Boolean> each = replies.get(i);
             if (each.isError()) {
                 refusals.put(batch.get(i).line(), String.valueOf(each.getError().getMessage()));
-                if (each.getError() instanceof ReplicationException.Rejected
-                        && !(each.getError() instanceof ReplicationException.DuplicateKey)) {
+                if (each.getError() instanceof ReplicationException.BrokenReference) {
                     orphans.add(batch.get(i));
                 }
             } else if (each.getValue()) {

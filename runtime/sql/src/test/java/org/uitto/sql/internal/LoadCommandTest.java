@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Indexed;
+import org.uitto.entity.References;
 import org.uitto.entity.Table;
 import org.uitto.entity.UniqueKey;
 import org.uitto.entity.records.BlockingRecords;
@@ -63,6 +64,9 @@ class LoadCommandTest {
         }
     }
 
+    @Table
+    record Employee(@References(to = Employee.class) Optional<String> boss) {}
+
     /** It is in groups of its own, so it has no transactions. */
     record Note(int id, String text) implements KryoSerializable {
         static final EntityTypeKey<RecordCommand<Note>> KEY = RecordBehavior.typeKey("Note");
@@ -93,7 +97,7 @@ class LoadCommandTest {
                     sharding.init(Sequence.entity());
                 },
                 "a");
-        Tables.init(nodes.system("a"), Pet.class);
+        Tables.init(nodes.system("a"), Pet.class, Employee.class);
         pets = Records.of(nodes.system("a"), Pet.class)
                 .withTimeout(Nodes.TIMEOUT)
                 .blocking();
@@ -187,6 +191,23 @@ class LoadCommandTest {
                                 "pets.csv, line 2: its id already has a record with other values\npets.csv, line 3: .*chip.*\n"),
                 run.err());
         assertEquals(Map.of("rex", other, "zoe", PETS.get("zoe")), pets.all());
+    }
+
+    @Test
+    @Tag("thorough")
+    void aParentMayFollowItsChildButMustExist() throws IOException {
+        Records.of(nodes.system("a"), Employee.class)
+                .withTimeout(Nodes.TIMEOUT)
+                .blocking()
+                .get("any");
+        Files.writeString(file, "id,boss\nanna,bert\nlost,nobody\nbert,carl\ncarl,\n");
+
+        Run run = load("Employee", file);
+
+        assertEquals(
+                "3 rows were stored in Employee. 1 row was refused. Correct the file, and repeat the command.\n",
+                run.out());
+        assertTrue(run.err().matches("pets.csv, line 3: .*nobody.*\n"), run.err());
     }
 
     static Stream<Arguments> ordinaryForms() {

@@ -17,10 +17,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.uitto.concurrent.internal.CompletionStageConverter;
-import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ErasureStatus;
-import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.machine.Route;
 import org.uitto.replicated.internal.proxy.ReadOnlyRequest;
 
@@ -111,12 +109,8 @@ public record MessageErasure(
                         all.stream().anyMatch(MessageCommand.Peers::isErasing)));
     }
 
-    /** A node of an earlier release rejects the read, and its group has no messages. */
     private CompletionStage<MessageCommand.Peers> peersOf(String owner) {
-        return this.<MessageCommand.Peers>read(owner, replyTo -> new MessageCommand.GetPeers(entityId, replyTo))
-                .exceptionallyCompose(failure -> StageFailures.causeOf(failure) instanceof ReplicationException.Rejected
-                        ? completedFuture(new MessageCommand.Peers(List.of(), false))
-                        : failedFuture(failure));
+        return read(owner, replyTo -> new MessageCommand.GetPeers(entityId, replyTo));
     }
 
     private <T> CompletionStage<List<T>> inEachGroup(

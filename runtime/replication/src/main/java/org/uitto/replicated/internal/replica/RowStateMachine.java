@@ -142,7 +142,7 @@ final class RowStateMachine implements StateMachine<Object, Object, Object> {
         return first != null ? first : machine.prerequisite(unwrap(state), command);
     }
 
-    /** The rejection of a query for the peers would make an erasure skip them. */
+    /** An erasure needs the peers, also while the replicas disagree. */
     @Override
     public boolean isAllowedInDispute(Object state, Object command, boolean isRead) {
         return (isRead && command instanceof MessageCommand.GetPeers)

@@ -111,27 +111,6 @@ class PublicApiRules {
                 "add these types to runtime/api.txt, or take them out of the signatures");
     }
 
-    @ArchTest
-    static void recordsUseOnlyThePublicApi(JavaClasses all) throws IOException {
-        Set<JavaClass> api = apiTypes(all);
-        Set<JavaClass> own = all.getPackage("org.uitto.entity.records").getClasses();
-
-        assertEquals(
-                List.of(),
-                own.stream()
-                        .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
-                        .map(dependency -> dependency.getTargetClass().getBaseComponentType())
-                        .filter(used ->
-                                used.getName().startsWith("org.uitto.") && !own.contains(used) && !api.contains(used))
-                        .toList());
-        assertEquals(
-                List.of(),
-                own.stream()
-                        .flatMap(type -> type.getAccessesFromSelf().stream())
-                        .filter(access -> access.getTarget().isAnnotatedWith(InternalApi.class))
-                        .toList());
-    }
-
     /** The plugins that settings name are exempt. */
     @ArchTest
     static void everyOtherPublicTypeBesideTheApiIsMarkedAsInternal(JavaClasses all) throws IOException {

@@ -1,4 +1,4 @@
-/** Entities that store one record each, with no commands or events to write. This package uses only the public API of Uitto. */
+/** Tables and other entities that store one record each, with no commands or events to write. */
 @NullMarked
 package org.uitto.entity.records;
 

@@ -443,7 +443,7 @@ public final class HandlerRunner<Command, Event, State> {
         return DurableStateBehavior.class.isAssignableFrom(behavior.getClass());
     }
 
-    /** Returns whether each event of a class of behaviors replaces the whole state. Records are named, because they use only the public API, in a later module. */
+    /** Returns whether each event of a class of behaviors replaces the whole state. Records are named, because they are in a later module. */
     public static boolean logsStates(Class<?> type) {
         Class<?> parent = type.getSuperclass();
         return DurableStateBehavior.class.isAssignableFrom(type)

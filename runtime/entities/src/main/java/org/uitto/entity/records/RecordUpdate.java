@@ -5,11 +5,11 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.EntityRef;
 import org.uitto.entity.records.KeyedUpdate.Commit;
 import org.uitto.entity.records.KeyedUpdate.Committed;
@@ -22,9 +22,9 @@ import org.uitto.entity.records.RecordCommand.Get;
 import org.uitto.entity.records.RecordCommand.Replace;
 import org.uitto.entity.records.RecordCommand.Replaced;
 import org.uitto.entity.records.RecordCommand.Reply;
+import org.uitto.replicated.Consistency;
 import org.uitto.replicated.IdempotentRef;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.replicated.internal.protocol.ErrorCode;
 
 /**
  * The commands of one update, or of a put, which is an update that also creates. With an idempotency key, all are step 0, and the key stores only the outcome. A key from before protocol version 7 stores
@@ -55,18 +55,22 @@ final class RecordUpdate<T> {
                         0,
                         replyTo ->
                                 hasKey ? new Lookup<>(initial.isPresent(), replyTo) : new Get<>(replyTo.unsafeUpcast()))
-                .exceptionallyCompose(failure -> failedFuture(ofFirstRead(StageFailures.causeOf(failure))))
+                .exceptionallyCompose(this::onFailedRead)
                 .thenCompose(reply -> onReply(reply, 0));
     }
 
-    /** The read is sent as a command, so the proxy cannot know that an unreadable reply leaves no doubt. With a key, it may be a stored outcome. */
-    private Throwable ofFirstRead(Throwable failure) {
-        return !hasKey
-                        && failure instanceof ReplicationException.UnknownOutcome
-                        && ErrorCode.of(failure) == ErrorCode.NOT_SERIALIZABLE
-                ? new ReplicationException.Rejected("An update of a record of " + call.typeKey.name()
-                        + " had no effect, because this process cannot read the stored value. " + failure.getMessage())
-                : failure;
+    /**
+     * The first read is sent as a command, whose outcome is unknown if this process refuses the reply. Sent as a read, it is rejected instead.
+     * With a key, the reply may be a stored outcome.
+     */
+    private CompletionStage<Reply<T>> onFailedRead(Throwable failure) {
+        if (hasKey || !(failure instanceof ReplicationException.UnknownOutcome)) {
+            return failedFuture(failure);
+        }
+        call.requirePending();
+        return call.onExecutor(ref.<Current<T>>read(Consistency.linearizable(), Get::new, call.options.timeout()))
+                .handle((_, ofRead) -> ofRead instanceof ReplicationException.Rejected ? ofRead : failure)
+                .thenCompose(CompletableFuture::failedFuture);
     }
 
     private <R> CompletionStage<R> ask(int step, Function<ActorRef<R>, RecordCommand<T>> command) {

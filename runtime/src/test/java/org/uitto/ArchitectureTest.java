@@ -69,6 +69,7 @@ import org.uitto.replicated.internal.events.PageOutline;
 import org.uitto.replicated.internal.events.RetainedPartPage;
 import org.uitto.replicated.internal.memory.HeapMonitor;
 import org.uitto.replicated.internal.messaging.MessageErasure;
+import org.uitto.replicated.internal.messaging.MessageSettings;
 import org.uitto.replicated.internal.messaging.MessageTable;
 import org.uitto.replicated.internal.messaging.StashedAsks;
 import org.uitto.replicated.internal.protocol.ErrorCode;
@@ -347,6 +348,7 @@ class ArchitectureTest {
                             KeyedCommand.class,
                             KeyScope.class,
                             MessageTable.class,
+                            MessageSettings.class,
                             MessageErasure.class,
                             StashedAsks.class,
                             Rejection.class,

@@ -30,6 +30,7 @@ import org.uitto.entity.internal.view.ViewRequest;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
 import org.uitto.replicated.internal.codec.NumberedEvent;
+import org.uitto.replicated.internal.part.CallScheduler;
 
 /**
  * Registers the Kryo serializers for the commands, replies, events and state of the entity host. Named in
@@ -70,6 +71,8 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(ImportedState.class, 239);
         registrations.register(ScheduledCall.class, 401);
         registrations.register(ScheduledCall.Failure.class, 402);
+        registrations.register(CallScheduler.FindCalls.class, 403);
+        registrations.register(CallScheduler.FoundCalls.class, 404);
         registrations.register(CheckpointedEntities.class, 560, new CheckpointedEntities.Serializer());
         registrations.register(Split.class, 480, new SplitSerializer(registrations.limits()));
         registrations.register(GroupLayout.class, 481);

@@ -68,7 +68,8 @@ final class CallExpansion {
         Expansion expansion;
         try {
             Attempt attempt = new Attempt(client, writes, reads, Set.of(StateReads.VERSION));
-            expansion = commit(writes.collect(() -> procedure.run(attempt)));
+            Object result = writes.collect(() -> procedure.run(attempt));
+            expansion = commit(stored == null ? result : null); // The result of a scheduled call is dropped.
         } catch (ProcedureCall.Interruption e) {
             throw e;
         } catch (Throwable thrown) {

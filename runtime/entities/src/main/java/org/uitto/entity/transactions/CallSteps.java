@@ -2,12 +2,14 @@ package org.uitto.entity.transactions;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.ShardingEnvelope;
 import org.uitto.entity.internal.schedule.ScheduleClock;
@@ -76,7 +78,14 @@ final class CallSteps {
     void schedule(String name, Instant time, Procedure<?> procedure) {
         Objects.requireNonNull(time, "The time of a scheduled call is null");
         Objects.requireNonNull(procedure, "The procedure to schedule is null");
-        byName.put(valid(name), Optional.of(new Planned(millisOf(time), client.procedures.write(procedure))));
+        byte[] bytes = client.procedures.write(procedure);
+        if (bytes.length > client.maxScheduledBytes) {
+            throw new InvalidArgumentException(
+                    "The procedure " + procedure.getClass().getName()
+                            + " cannot be scheduled, because it has " + bytes.length + " bytes, and the limit is "
+                            + client.maxScheduledBytes + ". Store its data in records, and pass only their ids");
+        }
+        byName.put(valid(name), Optional.of(new Planned(millisOf(time), bytes)));
     }
 
     void unschedule(String name) {
@@ -100,31 +109,58 @@ final class CallSteps {
         return (time.isAfter(LATEST) ? LATEST : time.plusNanos(999_999)).toEpochMilli();
     }
 
-    /** Returns the steps. A call that repeats keeps its sources, or the erasure of any entity that a job has just written would end that job. */
+    /** Returns the steps. */
     List<InPart> after(List<TransactionStep> written) {
         if (byName.isEmpty()) {
             return List.of();
         }
-        long[] sources = written.stream()
+        long[] types = written.stream()
+                .map(step -> step.type().name())
+                .distinct()
+                .mapToLong(ScheduledCall::sourceOfType)
+                .toArray();
+        long[] entities = written.stream()
                 .mapToLong(
                         step -> ResultSources.of(step.type().name(), ((ShardingEnvelope<?>) step.command()).entityId()))
                 .distinct()
                 .toArray();
         long callCount = byName.values().stream().filter(Optional::isPresent).count();
-        if (callCount * sources.length > MAX_SOURCE_ROWS) {
+        if (callCount * entities.length > MAX_SOURCE_ROWS) {
             throw new IllegalStateException(
                     "The transaction had no effect, because it schedules " + callCount
-                            + " calls and writes " + sources.length + " entities, whose product may be at most "
+                            + " calls and writes " + entities.length + " entities, whose product may be at most "
                             + MAX_SOURCE_ROWS
                             + ". The erasure of any of these entities would discard all these calls. Divide the work into several transactions.");
         }
         List<InPart> steps = new ArrayList<>();
-        byName.forEach((name, planned) -> {
-            long[] own = running != null && running.name.equals(name) ? running.call.sources() : sources;
-            steps.addAll(planned.map(call -> new ScheduledCall(call.dueMillis, call.procedure, own, Optional.empty())
-                            .stepsToStore(name, client.node.system()))
-                    .orElseGet(() -> List.of(ScheduledCall.removal(name, client.node.system()))));
-        });
+        byName.forEach((name, planned) -> steps.addAll(
+                planned.map(call -> recordOf(name, call, entities, types).stepsToStore(name, client.node.system()))
+                        .orElseGet(() -> List.of(ScheduledCall.removal(name, client.node.system())))));
         return List.copyOf(steps);
+    }
+
+    /**
+     * A call that schedules its name again may pass on the data of its first transaction, and so keeps those sources. If
+     * its fields are unchanged, they have nothing of the entities that it has just written, whose erasure must not end the job.
+     */
+    private ScheduledCall recordOf(String name, Planned call, long[] entities, long[] types) {
+        long[] sources = union(entities, types);
+        int firstCount = sources.length;
+        long dueMillis = call.dueMillis;
+        if (running != null && running.name.equals(name)) {
+            ScheduledCall last = running.call;
+            firstCount = last.firstSourceCount();
+            dueMillis = Math.max(dueMillis, running.clock.getAsLong()); // Or it could precede all others for ever.
+            sources = Arrays.equals(last.procedure(), call.procedure)
+                    ? union(last.sources(), types)
+                    : union(Arrays.copyOf(last.sources(), firstCount), sources);
+        }
+        return new ScheduledCall(dueMillis, call.procedure, sources, firstCount, Optional.empty());
+    }
+
+    private static long[] union(long[] first, long[] second) {
+        return LongStream.concat(Arrays.stream(first), Arrays.stream(second))
+                .distinct()
+                .toArray();
     }
 }

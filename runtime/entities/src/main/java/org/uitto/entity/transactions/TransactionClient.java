@@ -35,6 +35,7 @@ import org.uitto.kryo.SizeLimit;
 import org.uitto.pieces.LargeMessages;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.idempotency.ResultCodec;
+import org.uitto.replicated.internal.messaging.MessageSettings;
 import org.uitto.replicated.internal.part.TransactionCounters;
 import org.uitto.replicated.internal.part.TransactionScope;
 
@@ -58,6 +59,9 @@ final class TransactionClient implements Extension {
     final KryoCodec kryo;
     final ProcedureCodec procedures;
     final TransactionCounters counters;
+
+    /** The largest procedure of a scheduled call. It leaves room in a log entry for the record of a failure. */
+    final long maxScheduledBytes;
 
     /** Spares the threads of replicas the lock of {@link #results}. */
     final ResultCodec resultsOnReplicas;
@@ -97,6 +101,7 @@ final class TransactionClient implements Extension {
         this.results = new ResultCodec(system);
         this.resultsOnReplicas = new ResultCodec(system);
         this.resultLimit = LargeMessages.get(system).replyLimit();
+        this.maxScheduledBytes = MessageSettings.of(system.settings().config()).maxMessageBytes();
         this.kryo = KryoCodec.get(system);
         this.procedures = new ProcedureCodec(kryo);
         this.counters = TransactionCounters.of(system);
@@ -119,6 +124,7 @@ final class TransactionClient implements Extension {
         this.results = shared.results;
         this.resultsOnReplicas = shared.resultsOnReplicas;
         this.resultLimit = shared.resultLimit;
+        this.maxScheduledBytes = shared.maxScheduledBytes;
         this.kryo = shared.kryo;
         this.procedures = shared.procedures;
         this.counters = shared.counters;

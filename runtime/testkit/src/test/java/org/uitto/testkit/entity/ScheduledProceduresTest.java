@@ -2,6 +2,7 @@ package org.uitto.testkit.entity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,13 +13,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.DurableMessages;
+import org.uitto.entity.Entity;
+import org.uitto.entity.References;
+import org.uitto.entity.Table;
+import org.uitto.entity.records.RecordBehavior;
+import org.uitto.entity.records.Tables;
 import org.uitto.entity.transactions.Procedure;
 import org.uitto.entity.transactions.Transaction;
 import org.uitto.replicated.InvalidArgumentException;
@@ -51,6 +59,47 @@ class ScheduledProceduresTest {
         @Override
         public Boolean run(Transaction tx) {
             return new Count(id).run(tx);
+        }
+    }
+
+    /** Writes the task of its number, and repeats an hour later. */
+    record Job(int number, int step) implements Procedure<Boolean> {
+        @Override
+        public Boolean run(Transaction tx) {
+            tx.schedule("job", tx.now().plus(HOUR), new Job(number + step, step));
+            return new Count("t" + number).run(tx);
+        }
+    }
+
+    /** Repeats with a time in the past, until the task "other" exists. */
+    record Impatient(String name) implements Procedure<Boolean> {
+        @Override
+        public Boolean run(Transaction tx) {
+            if (tx.get(Task.KEY, "other").isEmpty()) {
+                tx.schedule(name, Instant.EPOCH, this);
+            }
+            return true;
+        }
+    }
+
+    record WithUnserializableResult() implements Procedure<Object> {
+        @Override
+        public Object run(Transaction tx) {
+            new Count("a").run(tx);
+            return Thread.currentThread();
+        }
+    }
+
+    @Table
+    record Team() {}
+
+    @Table
+    record Player(@References(to = Team.class) String teamId) {}
+
+    record Dissolve(String id) implements Procedure<Boolean> {
+        @Override
+        public Boolean run(Transaction tx) {
+            return tx.delete(Team.class, id);
         }
     }
 
@@ -233,6 +282,114 @@ class ScheduledProceduresTest {
 
             run.settle();
             assertEquals(Optional.empty(), run.await(run.records(Task.KEY).get("a")));
+        });
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @CsvSource({"0, first, 0", "0, t0, 1", "1, first, 0", "1, t1, 0", "1, t0, 1"})
+    void aRepeatedCallEndsWithTheEntitiesWhoseDataItMayHave(int step, String erased, int leftCount) {
+        kit("").check(run -> {
+            commit(run, tx -> {
+                new Count("first").run(tx);
+                tx.schedule("job", tx.now(), new Job(0, step));
+            });
+            run.settle();
+            run.advanceClock(HOUR);
+            run.settle();
+
+            run.await(run.cluster().typeOnRunningNode(Task.KEY).erasure().erase(Task.KEY, erased, TIMEOUT));
+
+            assertEquals(leftCount, run.await(messages(run).discard(LOG, "call:job", TIMEOUT)));
+        });
+    }
+
+    @Tag("thorough")
+    @ParameterizedTest
+    @ValueSource(strings = {"heap", "disk"})
+    void anErasureThatIsRefusedDiscardsNoCall(String store) {
+        EntityTestKit.ofTables(Team.class, Player.class)
+                .config(ConfigFactory.parseString("uitto.entities.store = " + store))
+                .seeds(1, 1)
+                .check(run -> {
+                    var teams = Tables.keyOf(Team.class);
+                    var erasure = run.cluster().typeOnRunningNode(teams).erasure();
+                    for (String id : List.of("full", "empty")) {
+                        commit(run, tx -> {
+                            tx.put(Team.class, id, new Team());
+                            tx.schedule(id, tx.now().plus(HOUR), new Dissolve(id));
+                        });
+                    }
+                    commit(run, tx -> tx.put(Player.class, "a", new Player("full")));
+
+                    var refusal = assertThrows(
+                            CompletionException.class, () -> run.await(erasure.erase(teams, "full", TIMEOUT)));
+                    run.await(erasure.erase(teams, "empty", TIMEOUT));
+
+                    assertInstanceOf(ReplicationException.BrokenReference.class, refusal.getCause());
+                    assertEquals(1, run.await(messages(run).discard(LOG, "call:full", TIMEOUT)));
+                    assertEquals(0, run.await(messages(run).discard(LOG, "call:empty", TIMEOUT)));
+                });
+    }
+
+    @Test
+    @Tag("thorough")
+    void keepsOnlyItsOwnTypesInTheLog() {
+        EntityTestKit.of(
+                        Reminders.entity(),
+                        Entity.of(Boards.LABEL, context -> new RecordBehavior<Boards.Label>(context) {}))
+                .seeds(1, 1)
+                .check(run -> {
+                    var tasks = run.cluster().typeOnRunningNode(Task.KEY);
+                    run.call(new AddTask("a", run.now().plus(HOUR)));
+                    run.await(run.cluster().typeOnRunningNode(Boards.LABEL).move(Optional.empty(), TIMEOUT));
+
+                    var refusal = assertThrows(
+                            CompletionException.class, () -> run.await(tasks.move(Optional.empty(), TIMEOUT)));
+                    assertTrue(refusal.toString().contains("scheduled calls, such as [remind a]"), refusal::toString);
+                    run.advanceClock(HOUR);
+                    run.settle();
+                    assertEquals(1, countOf(run, "a"));
+
+                    run.call(new FinishTask("a"));
+                    run.await(tasks.move(Optional.empty(), TIMEOUT));
+                });
+    }
+
+    @Test
+    @Tag("thorough")
+    void callsThatRepeatAtOnceLetOthersRun() {
+        kit("").check(run -> {
+            commit(run, tx -> {
+                Reminders.ids(70).forEach(id -> tx.schedule(id, Instant.EPOCH, new Impatient(id)));
+                tx.schedule("other", tx.now(), new Count("other"));
+            });
+            run.runFor(Duration.ofMillis(300));
+            assertEquals(1, countOf(run, "other"));
+        });
+    }
+
+    @Test
+    @Tag("thorough")
+    void refusesACallThatLeavesNoRoomForItsFailure() {
+        kit("uitto { pieces.max-bytes = 300 KiB, messages.max-attempts = 1 }").check(run -> {
+            assertThrows(
+                    InvalidArgumentException.class,
+                    () -> commit(run, tx -> tx.schedule("a", tx.now(), new Fragile("x".repeat(154_000)))));
+
+            commit(run, tx -> tx.schedule("a", tx.now(), new Fragile("x".repeat(153_000))));
+            run.runFor(Duration.ofSeconds(2));
+            assertEquals(1, run.await(messages(run).discardParked(LOG, TIMEOUT)));
+        });
+    }
+
+    @Test
+    @Tag("thorough")
+    void dropsTheResultUnseen() {
+        kit("").check(run -> {
+            commit(run, tx -> tx.schedule("a", tx.now(), new WithUnserializableResult()));
+            run.settle();
+            assertEquals(1, countOf(run, "a"));
         });
     }
 

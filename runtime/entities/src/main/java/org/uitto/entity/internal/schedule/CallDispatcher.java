@@ -16,7 +16,6 @@ import org.uitto.platform.Platform;
 import org.uitto.replicated.MessageStatus;
 import org.uitto.replicated.internal.machine.Mailboxes;
 import org.uitto.replicated.internal.machine.RejectionException;
-import org.uitto.replicated.internal.messaging.MessageBacklogs;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 
 /**
@@ -55,7 +54,7 @@ final class CallDispatcher {
         this.scheduler = scheduler;
         this.mailboxes = mailboxes;
         this.platform = Platform.of(scheduler.system);
-        this.unregister = MessageBacklogs.register(scheduler.system, scheduler.group(), () -> status);
+        this.unregister = scheduler.log.publish(() -> status);
         this.onClockStep = () -> execute(this::onChanged);
         scheduler.clock.listeners.add(onClockStep);
         scheduler.clock.logs.add(scheduler.group());

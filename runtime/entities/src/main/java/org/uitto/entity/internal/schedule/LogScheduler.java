@@ -16,6 +16,7 @@ import org.uitto.entity.internal.schedule.ScheduledCall.Failure;
 import org.uitto.entity.internal.schedule.ScheduledCall.Section;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.view.ViewRange;
+import org.uitto.entity.internal.view.ViewReply;
 import org.uitto.replicated.internal.machine.Mailboxes;
 import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.messaging.MessageSettings;
@@ -26,6 +27,8 @@ import org.uitto.replicated.internal.part.LeaderCall;
 public final class LogScheduler implements CallScheduler {
     /** The most calls that one step reads and changes, during which the log waits. */
     private static final int PAGE_SIZE = 200;
+
+    private static final int MAX_FOUND = 3;
 
     final Log log;
     final ActorSystem<?> system;
@@ -85,9 +88,23 @@ public final class LogScheduler implements CallScheduler {
 
     @Override
     public CompletionStage<?> status(int limit) {
-        return Objects.requireNonNull(committed()).status(nowMillis(), limit).<Object>handle((status, failure) -> {
+        return orRejection(Objects.requireNonNull(committed()).status(nowMillis(), limit));
+    }
+
+    @Override
+    public CompletionStage<?> find(String type) {
+        return orRejection(Objects.requireNonNull(committed())
+                .scan(Section.SOURCES.at(ScheduledCall.sourceOfType(type)), MAX_FOUND)
+                .thenApply(reply -> new FoundCalls(reply.rows().stream()
+                        .limit(MAX_FOUND)
+                        .map(ViewReply.Row::entityId)
+                        .toList())));
+    }
+
+    private static CompletionStage<?> orRejection(CompletionStage<?> query) {
+        return query.<Object>handle((result, failure) -> {
             if (failure == null) {
-                return status;
+                return result;
             } else if (StageFailures.causeOf(failure) instanceof RejectionException refused) {
                 return refused.rejection();
             }

@@ -17,6 +17,7 @@ import org.uitto.entity.records.RecordCommand;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.Immutable;
 import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.part.ResultSources;
 import org.uitto.replicated.internal.part.Transact;
 
 /**
@@ -24,12 +25,14 @@ import org.uitto.replicated.internal.part.Transact;
  *
  * @param dueMillis since the epoch
  * @param procedure a {@code StoredValue}, so that any release can read the record
- * @param sources the {@code ResultSources} of the entities whose erasure discards it
+ * @param sources the {@code ResultSources} of the entities whose erasure discards it, and their {@linkplain #sourceOfType types}
+ * @param firstSourceCount the number of the leading sources that it keeps when it schedules its name again
  * @param failure that of its last attempt; empty before the first
  */
 @Immutable
 @SuppressWarnings("ArrayRecordComponent") // See isSameAs.
-public record ScheduledCall(long dueMillis, byte[] procedure, long[] sources, Optional<Failure> failure)
+public record ScheduledCall(
+        long dueMillis, byte[] procedure, long[] sources, int firstSourceCount, Optional<Failure> failure)
         implements KryoSerializable {
     static final EntityTypeKey<RecordCommand<ScheduledCall>> KEY = RecordBehavior.typeKey(Transact.CALLS_TYPE);
 
@@ -90,6 +93,11 @@ public record ScheduledCall(long dueMillis, byte[] procedure, long[] sources, Op
                 .withViews(INDEX);
     }
 
+    /** Returns the source that stands for a type, which cannot leave the log before the call. No entity has an empty id. */
+    public static long sourceOfType(String type) {
+        return ResultSources.of(type, "");
+    }
+
     /** Returns the step that removes the call with a name, if there is one. */
     public static InPart removal(String name, ActorSystem<?> system) {
         return step(name, new RecordCommand.Delete<>(system.ignoreRef()));
@@ -105,7 +113,7 @@ public record ScheduledCall(long dueMillis, byte[] procedure, long[] sources, Op
     }
 
     ScheduledCall with(Failure next) {
-        return new ScheduledCall(dueMillis, procedure, sources, Optional.of(next));
+        return new ScheduledCall(dueMillis, procedure, sources, firstSourceCount, Optional.of(next));
     }
 
     boolean isDueAt(long nowMillis) {

@@ -17,12 +17,15 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.layout.GroupLayout;
 import org.uitto.entity.internal.layout.MoveDetails;
 import org.uitto.entity.internal.layout.Split;
+import org.uitto.entity.internal.query.HeldReader;
 import org.uitto.entity.internal.routing.EntityNode;
 import org.uitto.entity.internal.routing.EntityTypeRouter;
 import org.uitto.entity.internal.routing.MoveCommand;
 import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.platform.Platform;
 import org.uitto.replicated.Consistency;
+import org.uitto.replicated.internal.part.CallScheduler.FindCalls;
+import org.uitto.replicated.internal.part.CallScheduler.FoundCalls;
 import org.uitto.text.internal.Durations;
 
 /** The caller's side of one move: checks it, records it in the layout, and waits until the {@link SplitCoordinator} has ended it. */
@@ -179,8 +182,10 @@ public final class MoveRequest {
     private CompletionStage<Optional<Plan>> planWith(
             GroupLayout layout, Optional<String> current, Map<String, String> voters) {
         String owner = GroupLayout.nameOf(key, layout.ownerOf(0));
-        return log.map(group -> checkLog(group, voters.keySet()))
-                .orElse(completedFuture(false))
+        return current.map(this::requireNoCalls)
+                .orElse(completedFuture(null))
+                .thenCompose(
+                        _ -> log.map(group -> checkLog(group, voters.keySet())).orElse(completedFuture(false)))
                 .thenCompose(createsLog -> {
                     hasMeasured.set(true);
                     progress = "nothing has moved, because " + owner + " has not finished measuring its entities";
@@ -192,6 +197,27 @@ public final class MoveRequest {
                                     Optional.of(splitFor(layout, voters, size)),
                                     size.entityCount(),
                                     createsLog)));
+                });
+    }
+
+    /** Scheduled calls stay in their log, where they could neither run nor be unscheduled after the move. */
+    private CompletionStage<Void> requireNoCalls(String from) {
+        return new HeldReader(router, key)
+                .hasNinthVersion(REQUEST_TIMEOUT)
+                .thenCompose(mayHaveCalls -> mayHaveCalls
+                        ? node.<FoundCalls>readLog(
+                                from,
+                                Consistency.linearizable(),
+                                replyTo -> new FindCalls(key.name(), replyTo),
+                                REQUEST_TIMEOUT)
+                        : completedFuture(new FoundCalls(List.of())))
+                .thenAccept(found -> {
+                    if (!found.names().isEmpty()) {
+                        throw new IllegalStateException(
+                                "it has scheduled calls, such as " + found.names()
+                                        + ", which cannot leave " + from
+                                        + ". Wait until they have run, or unschedule them and schedule them again after the move");
+                    }
                 });
     }
 

@@ -3,7 +3,11 @@ package org.uitto.replicated.internal.part;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.KryoSerializable;
+import org.uitto.replicated.MessageStatus;
 import org.uitto.replicated.internal.machine.Mailboxes;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 
@@ -18,9 +22,18 @@ public interface CallScheduler {
     /** The id that stands for all calls of a log. */
     String ALL_IDS = "calls";
 
+    /** A read of the first calls whose transactions have written an entity of a type. It needs protocol version 9. */
+    record FindCalls(String type, ActorRef<FoundCalls> replyTo) implements KryoSerializable {}
+
+    /** The reply to {@link FindCalls}. */
+    record FoundCalls(List<String> names) implements KryoSerializable {}
+
     /** The services of the log. */
     interface Log {
         StateMachineContext context();
+
+        /** Passes the backlog of the calls to the metrics, until the result is run. */
+        Runnable publish(Supplier<MessageStatus> backlog);
 
         /** Returns the parts of the application in the committed catalog. */
         List<String> parts();
@@ -40,6 +53,9 @@ public interface CallScheduler {
 
     /** Reads the committed calls that are due or have failed. The result is a {@code MessageStatus} or a {@code Rejection}. */
     CompletionStage<?> status(int limit);
+
+    /** Reads the committed calls of a type. The result is a {@link FoundCalls} or a {@code Rejection}. */
+    CompletionStage<?> find(String type);
 
     /** Returns the call that retries or discards one call, or else as many parked ones as fit into a log entry. */
     LeaderCall resolve(Optional<String> id, boolean discards);

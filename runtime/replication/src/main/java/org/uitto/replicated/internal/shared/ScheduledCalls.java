@@ -2,8 +2,12 @@ package org.uitto.replicated.internal.shared;
 
 import static org.uitto.replicated.internal.part.Transact.CALLS_PART;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.MessageStatus;
@@ -15,6 +19,7 @@ import org.uitto.replicated.internal.machine.Mailboxes;
 import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.machine.ReplicaNotice;
 import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.messaging.MessageBacklogs;
 import org.uitto.replicated.internal.messaging.MessageCommand;
 import org.uitto.replicated.internal.part.CallScheduler;
 import org.uitto.replicated.internal.part.InPart;
@@ -41,8 +46,8 @@ final class ScheduledCalls implements CallScheduler.Log {
     /** The state of the calls of which the scheduler knows in this term; null before it has started. */
     private @Nullable Object reported;
 
-    /** Why the last {@link Discard} was rejected. Its erasure fails with that, or it would add the next one without end. */
-    private @Nullable Rejection failedDiscard;
+    /** Why a {@link Discard} was rejected. Its erasure fails with that, or it would add the next one without end. */
+    private final Map<Discard, Rejection> failedDiscards = new HashMap<>();
 
     ScheduledCalls(
             SharedLog log,
@@ -65,6 +70,12 @@ final class ScheduledCalls implements CallScheduler.Log {
     @Override
     public StateMachineContext context() {
         return context;
+    }
+
+    @Override
+    public Runnable publish(Supplier<MessageStatus> backlog) {
+        return MessageBacklogs.register(
+                context.system(), Objects.requireNonNull(context.storage()).group(), backlog);
     }
 
     @Override
@@ -93,7 +104,8 @@ final class ScheduledCalls implements CallScheduler.Log {
             }
             case ReplicaNotice.Rejected(LeaderCall call, Rejection reason, boolean isTemporary) ->
                 call.onRejected(reason, isTemporary);
-            case ReplicaNotice.Rejected(Discard _, Rejection reason, boolean _) -> failedDiscard = reason;
+            case ReplicaNotice.Rejected(Discard discard, Rejection reason, boolean _) ->
+                failedDiscards.put(discard, reason);
             case ReplicaNotice.Rejected _, ReplicaNotice.Proposed _, ReplicaNotice.LineageChanged _ -> {}
         }
     }
@@ -117,6 +129,7 @@ final class ScheduledCalls implements CallScheduler.Log {
         }
         reported = null;
         mailboxes = null;
+        failedDiscards.clear();
     }
 
     /** Returns the command that adds the part before its first write; null if the log has it. */
@@ -133,14 +146,14 @@ final class ScheduledCalls implements CallScheduler.Log {
     /** Returns the command that must precede the erasure of {@code source}; null if no call is left. The erasure then follows in this step. */
     @Nullable
     Discard prerequisiteOfErasure(SharedState state, String mailbox, long source) {
-        Rejection failure = failedDiscard;
-        failedDiscard = null;
+        Discard discard = new Discard(mailbox, source);
+        Rejection failure = failedDiscards.remove(discard);
         if (failure != null) {
             throw new RejectionException(new Rejection(
                     failure.code(), "The scheduled calls of the entity cannot be discarded: " + failure.message()));
         }
         return hasPart(state) && procedures.expandNow(state, scheduler().discardCallsOf(source)) != null
-                ? new Discard(mailbox, source)
+                ? discard
                 : null;
     }
 
@@ -159,6 +172,13 @@ final class ScheduledCalls implements CallScheduler.Log {
 
     Decision<Object, SharedState> read(SharedState state, MessageCommand.GetStatus query) {
         Object reply = hasPart(state) ? new DeferredReply(scheduler().status(query.limit())) : MessageStatus.NONE;
+        return Decision.of(state, List.of(new Step.Reply(query.replyTo().unsafeUpcast(), reply)));
+    }
+
+    Decision<Object, SharedState> read(SharedState state, CallScheduler.FindCalls query) {
+        Object reply = hasPart(state)
+                ? new DeferredReply(scheduler().find(query.type()))
+                : new CallScheduler.FoundCalls(List.of());
         return Decision.of(state, List.of(new Step.Reply(query.replyTo().unsafeUpcast(), reply)));
     }
 

@@ -27,6 +27,7 @@ import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.machine.Traced;
 import org.uitto.replicated.internal.messaging.MessageCommand;
 import org.uitto.replicated.internal.part.CallHandler;
+import org.uitto.replicated.internal.part.CallScheduler;
 import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.part.ProcedureCall;
 import org.uitto.replicated.internal.part.ReplicaLocals;
@@ -153,7 +154,10 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
     @Override
     public Decision<Object, SharedState> handle(SharedState state, Object command) {
         handled.clear();
-        Decision<Object, SharedState> decision = dispatch(state, command);
+        return checked(state, dispatch(state, command));
+    }
+
+    private Decision<Object, SharedState> checked(SharedState state, Decision<Object, SharedState> decision) {
         if (!decision.events().isEmpty()) {
             DecisionCheck check = new DecisionCheck(runners, state, decision.state());
             handled.forEach(each -> check.run(each.runner(), each.decision().events()));
@@ -271,6 +275,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
             case ProcedureCall call -> procedures.read(state, call);
             case LogCommand.GetParts query -> CatalogHandler.decide(state, List.of(), query.replyTo());
             case MessageCommand.GetStatus query -> scheduled.read(state, query);
+            case CallScheduler.FindCalls query -> scheduled.read(state, query);
             default -> throw notForPart(command);
         };
     }
@@ -377,7 +382,22 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
             var _ = transactions.keys.runnerFor(state, command);
             forResults = transactions.keys.eraser().prerequisite(mailbox, source.getAsLong());
         }
-        return forResults != null ? forResults : scheduled.prerequisiteOfErasure(state, mailbox, source.getAsLong());
+        if (forResults != null) {
+            return forResults;
+        }
+        Object forCalls = scheduled.prerequisiteOfErasure(state, mailbox, source.getAsLong());
+        return forCalls == null || isRefused(state, command) ? null : forCalls;
+    }
+
+    /** Tries an erasure, because one that is refused must leave the scheduled calls. The refusal is repeated in this step. */
+    private boolean isRefused(SharedState state, InPart erasure) {
+        handled.clear();
+        try {
+            var _ = checked(state, handle(state, erasure, erasure.value()));
+            return false;
+        } catch (RuntimeException _) {
+            return true;
+        }
     }
 
     private @Nullable Object prerequisiteOfKey(SharedState state, Transact request) {

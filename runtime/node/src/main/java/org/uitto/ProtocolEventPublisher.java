@@ -174,7 +174,9 @@ final class ProtocolEventPublisher implements LocalReplicaRunner.Listener {
         if (message instanceof PeerMessage.HeartbeatReply reply && reply.requestsReadIndex()) {
             return "ReadIndex";
         }
-        return message instanceof PeerMessage.Heartbeat heartbeat && heartbeat.hasReadIndex()
+        return message instanceof PeerMessage.Heartbeat heartbeat
+                        && heartbeat.hasReadIndex()
+                        && heartbeat.round() != PeerMessage.Heartbeat.ANNOUNCEMENT
                 ? "ReadIndexReply"
                 : message.getClass().getSimpleName();
     }

@@ -125,6 +125,19 @@ public final class LeaderRules extends Rules<Leader> {
                 awaited);
     }
 
+    /** Sends the commit index to the followers, which otherwise learn it with the next entry or heartbeat. They do not reply. */
+    public Transition announceCommit() {
+        Heartbeat announcement =
+                new Heartbeat(state.term(), node.self(), state.commitIndex(), Heartbeat.ANNOUNCEMENT, true);
+        return Transition.to(state)
+                .sendNow(state.progress().entrySet().stream()
+                        .filter(peer -> peer.getValue().mode() == Progress.Mode.REPLICATE)
+                        .map(Map.Entry::getKey)
+                        .sorted()
+                        .map(peer -> new Outbound(peer, announcement))
+                        .toList());
+    }
+
     @Override
     public Transition onHeartbeatReply(HeartbeatReply reply) {
         if (reply.requestsReadIndex()) {

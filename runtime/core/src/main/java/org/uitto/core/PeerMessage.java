@@ -220,6 +220,9 @@ public sealed interface PeerMessage {
      * @param awaited whether reads are waiting for the reply, in which case neither message may be delayed for batching
      */
     record Heartbeat(long term, NodeId from, long commitIndex, long round, boolean awaited) implements PeerMessage {
+        /** The round of a heartbeat that only announces a commit. No request has it, so a follower treats it as a late read index. */
+        public static final long ANNOUNCEMENT = Long.MIN_VALUE;
+
         /** Returns whether this replies to a {@linkplain HeartbeatReply#requestsReadIndex request}. Its commit index is the read index, or 0 for a refusal. */
         public boolean hasReadIndex() {
             return round < 0;

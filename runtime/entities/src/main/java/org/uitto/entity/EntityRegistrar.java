@@ -135,6 +135,7 @@ public final class EntityRegistrar implements KryoRegistrar {
         registrations.register(WatchMessage.Refusal.class, 373);
         registrations.register(WatchMessage.Check.class, 374);
         registrations.register(WatchMessage.Checked.class, 375);
+        registrations.register(WatchMessage.AnnounceCommits.class, 376);
         registrations.register(RebuildCommand.Export.class, 890);
         registrations.register(RebuildCommand.States.class, 891);
         registrations.register(RebuildCommand.EventRange.class, 892);

@@ -10,6 +10,7 @@ import java.util.UUID;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.live.WatchMessage.Receipt;
 import org.uitto.replicated.internal.part.LiveQueryCounters;
 
 /** The subscribers of equal procedures, and their latest result. Guarded by the lock of its {@link Watcher}. */
@@ -55,6 +56,10 @@ final class LiveQuery {
 
     long queuedAtNanos;
     boolean isSlow;
+
+    /** How long its last run has taken. */
+    long runNanos;
+
     boolean needsReplica;
 
     /** Whether its result can change without a notice, so that it is read again at each tick. */
@@ -66,6 +71,9 @@ final class LiveQuery {
 
     long session;
 
+    /** The index of the result in its {@link #log}. */
+    long index;
+
     /** When the first of the reads started that have failed since the last result; null if none has. */
     @Nullable
     Long failingSinceNanos;
@@ -73,6 +81,10 @@ final class LiveQuery {
     private final Set<Subscriber> subscribers = new LinkedHashSet<>(2);
     private int demandCount;
     private boolean isOutdated;
+
+    /** Whether anything but a notice has outdated it. */
+    private boolean needsLinearizableRead;
+
     private long resultRead;
     private @Nullable UUID hash;
 
@@ -121,13 +133,29 @@ final class LiveQuery {
     }
 
     void outdate() {
+        needsLinearizableRead = true;
+        onNotice();
+    }
+
+    void onNotice() {
         isOutdated = true;
         result = null;
+    }
+
+    /** Returns whether its next read needs no read index. Its replica has the change, and sends a notice for each later one. */
+    boolean mayReadLocally() {
+        return !needsLinearizableRead && log != null && session == log.currentSession;
+    }
+
+    /** Returns whether a result is known not to be older than the last one. */
+    boolean precedes(@Nullable Receipt receipt) {
+        return receipt != null && receipt.session() == session && receipt.index() >= index;
     }
 
     void onReadStarted() {
         readCount++;
         isOutdated = false;
+        needsLinearizableRead = false;
     }
 
     void onDemand(Subscriber subscriber) {

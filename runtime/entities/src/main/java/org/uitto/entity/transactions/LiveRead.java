@@ -24,6 +24,12 @@ final class LiveRead {
     byte[] result = {};
     boolean needsReplica;
 
+    /** Whether a run in the caller has read the clock. */
+    boolean usesTime;
+
+    /** Whether it takes any state of the nearest replica, so that its outcome has to be checked. */
+    final boolean isLocal;
+
     private final long query;
     private final long number;
     private final boolean isFirst;
@@ -33,8 +39,9 @@ final class LiveRead {
     LiveRead(LiveQuery query, @Nullable Caller caller) {
         this.definition = query.definition;
         this.caller = caller;
+        this.isLocal = caller != null && query.mayReadLocally();
         this.query = query.id;
-        this.number = query.readCount;
+        this.number = query.readCount + 1;
         this.isFirst = !query.hasHadResult();
         this.isSlow = query.isSlow;
         this.needsReplica = query.needsReplica;

@@ -85,7 +85,7 @@ final class ProcedureCaller<R> implements TransactionSender.RequestFactory {
         this.firstType = query::firstType;
         this.live = live;
         this.bytes = query.key().procedure().toArrayUnsafe();
-        this.level = Consistency.linearizable();
+        this.level = live.isLocal ? Consistency.local() : Consistency.linearizable();
         this.counts = client.counters.ofProcedure(procedure.getName());
     }
 
@@ -323,6 +323,7 @@ final class ProcedureCaller<R> implements TransactionSender.RequestFactory {
         byte[] encoded = client.sendable(TransactionKey.encode(value, client.results)); // Refuses what a replica would.
         if (live != null) {
             live.result = encoded;
+            live.usesTime = ((Attempt) tx).writes.calls.usesTime();
         }
         return value;
     }

@@ -38,7 +38,7 @@ final class WatchHandler {
     static final Duration MAX_FAST_TIME = Duration.ofMillis(30);
 
     private static final Duration TICK = Duration.ofMillis(10);
-    private static final int MAX_WORKERS = 8;
+    private static final int MAX_WORKERS_PER_CLASS = 4;
 
     /** A held state, which the runs of one commit share. */
     private static final class Moment {
@@ -57,6 +57,7 @@ final class WatchHandler {
         final WatchRun run;
         final Map<String, Moment> moments;
         final long startNanos = platform.nanoTime();
+        final long index = replica.appliedIndex.getAsLong();
         final CompletableFuture<TransactionOutcome> reply = new CompletableFuture<>();
 
         Job(WatchRun run, Map<String, Moment> moments) {
@@ -77,8 +78,10 @@ final class WatchHandler {
     private final TransactionClient client;
     private final Platform platform;
     private final HeapMonitor heap;
-    private final RunQueue fastRuns;
     private final RunQueue slowRuns;
+
+    /** By the name of the procedure's class, because one that becomes slow must not take all threads. */
+    private final Map<String, RunQueue> fastRuns = new LinkedHashMap<>();
 
     /** The latest one of each part, while it has users. */
     private final Map<String, Moment> moments = new HashMap<>();
@@ -95,7 +98,6 @@ final class WatchHandler {
         this.client = TransactionClient.ID.apply(replica.system);
         this.platform = Platform.of(replica.system);
         this.heap = HeapMonitor.get(replica.system);
-        this.fastRuns = new RunQueue(replica.system, MAX_WORKERS);
         this.slowRuns = new RunQueue(replica.system, HeldCall.MAX_RUNNING);
     }
 
@@ -141,17 +143,22 @@ final class WatchHandler {
         List<Dependency> dependencies = new ArrayList<>();
         tables.forEach((reads, table) ->
                 dependencies.add(new Dependency(reads, ReadSets.of(table).newCursor())));
-        TransactionOutcome reply =
-                register(request, done, dependencies, platform.nanoTime() - startNanos, expansion.usesTime());
+        TransactionOutcome reply = register(
+                request,
+                done,
+                dependencies,
+                replica.appliedIndex.getAsLong(),
+                platform.nanoTime() - startNanos,
+                expansion.usesTime());
         dependencies.forEach(each -> each.cursor().close());
         return reply;
     }
 
     private TransactionOutcome register(
-            WatchRequest request, Done done, List<Dependency> dependencies, long nanos, boolean usesTime) {
+            WatchRequest request, Done done, List<Dependency> dependencies, long index, long nanos, boolean usesTime) {
         long session =
                 WatchSessions.of(replica).register(request.caller(), request.query(), request.read(), dependencies);
-        return new Done(List.of(new WatchMessage.Receipt(replica.log, session, nanos, usesTime)), done.bytes());
+        return new Done(List.of(new WatchMessage.Receipt(replica.log, session, index, nanos, usesTime)), done.bytes());
     }
 
     /** Starts the procedure on another thread, and returns the promise of its reply. */
@@ -173,7 +180,10 @@ final class WatchHandler {
                                 moment.entities, ReadSets.of(moment.table).newCursor())));
         Job job = new Job(new WatchRun(client, request, inputs), held);
         jobs.add(job);
-        (request.isSlow() ? slowRuns : fastRuns).add(results -> {
+        RunQueue queue = request.isSlow()
+                ? slowRuns
+                : fastRuns.computeIfAbsent(request.name(), _ -> new RunQueue(replica.system, MAX_WORKERS_PER_CLASS));
+        queue.add(results -> {
             job.run.execute(results);
             onEnded(job);
         });
@@ -211,7 +221,7 @@ final class WatchHandler {
                 job.replyWithScanner();
             }
         }
-        fastRuns.addWorkerIfNeeded();
+        fastRuns.values().forEach(RunQueue::addWorkerIfNeeded);
         slowRuns.addWorkerIfNeeded();
         isTicking = !jobs.isEmpty();
         if (isTicking) {
@@ -241,7 +251,7 @@ final class WatchHandler {
         WatchRun run = job.run;
         TransactionOutcome outcome = run.result();
         if (outcome instanceof Done done && done.values().isEmpty()) {
-            outcome = register(run.request, done, run.dependencies(), run.nanos, run.usesTime);
+            outcome = register(run.request, done, run.dependencies(), job.index, run.nanos, run.usesTime);
             if (!job.reply.isDone() && !client.fitsIntoHalfOfReply(done.bytes())) {
                 job.replyWithScanner();
             }

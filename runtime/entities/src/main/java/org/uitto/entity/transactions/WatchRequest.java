@@ -15,7 +15,7 @@ import org.uitto.replicated.internal.part.TransactionOutcome;
  * @param query unique in its caller
  * @param read grows with each read of the query
  * @param isFirst whether the query has had no result
- * @param isSlow whether its last run was
+ * @param isSlow whether its last two runs were
  * @param isOnReplica whether it has to run on the replica's thread
  */
 record WatchRequest(

@@ -14,6 +14,9 @@ final class WatchedLog {
 
     boolean isChecking;
 
+    /** The session whose replica the last check has found up to date; 0 if that check has failed, and before the first. */
+    long currentSession;
+
     /** When the first of the checks started that have failed since the last reply; null if none has. */
     @Nullable
     Long failingSinceNanos;

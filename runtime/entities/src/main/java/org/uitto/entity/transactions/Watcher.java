@@ -18,10 +18,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.internal.live.WatchMessage.AnnounceCommits;
 import org.uitto.entity.internal.live.WatchMessage.Caller;
 import org.uitto.entity.internal.live.WatchMessage.Check;
 import org.uitto.entity.internal.live.WatchMessage.Checked;
@@ -40,12 +42,14 @@ import org.uitto.replicated.internal.protocol.ErrorCode;
 
 /**
  * The live queries of one process; see {@code docs/internals/mechanisms/live-queries.md}. Each is a series of
- * linearizable reads, one at a time. Thread-safe, and runs no code of the application under its lock.
+ * reads, one at a time. Thread-safe, and runs no code of the application under its lock.
  */
 final class Watcher {
     private static final String MAX_QUERIES = "uitto.watch.max-queries";
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
+
+    private static final int MAX_IN_FLIGHT = 64;
 
     /** While the checks of its log succeed, a query's reads may fail for this many timeouts. */
     private static final int MAX_TIMEOUTS = 4;
@@ -62,6 +66,9 @@ final class Watcher {
         }
     }
 
+    /** The queries that share a lane. Those of a slow procedure, or of a type that is unavailable, thus delay no others. */
+    private record Kind(Class<?> procedure, @Nullable EntityTypeKey<?> firstType, boolean isSlow) {}
+
     private final TransactionClient client;
     private final EntityNode node;
     private final LiveQueryCounters counters;
@@ -73,8 +80,7 @@ final class Watcher {
     private final Map<Long, LiveQuery> byId = new LinkedHashMap<>();
     private final Map<String, WatchedLog> logs = new LinkedHashMap<>();
     private final NoticeCounts notices = new NoticeCounts();
-    private final Lane fast = new Lane(64);
-    private final Lane slow = new Lane(HeldCall.MAX_RUNNING);
+    private final Map<Kind, Lane> lanes = new HashMap<>();
 
     /** The types whose protocol version was asked for since the last tick. */
     private final Set<EntityTypeKey<?>> askedTypes = new HashSet<>();
@@ -175,7 +181,9 @@ final class Watcher {
 
     private void proceed(LiveQuery query) {
         if (query.needsRead() && !query.isBusy) {
-            Lane lane = query.isSlow ? slow : fast;
+            Lane lane = lanes.computeIfAbsent(
+                    new Kind(query.definition.procedure(), query.definition.firstType(), query.isSlow),
+                    kind -> new Lane(kind.isSlow ? HeldCall.MAX_RUNNING : MAX_IN_FLIGHT));
             query.isBusy = true;
             query.queuedAtNanos = node.nanoTime();
             lane.due.add(query);
@@ -195,8 +203,8 @@ final class Watcher {
 
     private void startRead(LiveQuery query, Lane lane) {
         long startNanos = node.nanoTime();
-        query.onReadStarted();
         LiveRead read = new LiveRead(query, hasNinthVersion(query) ? self : null);
+        query.onReadStarted();
         CompletionStage<?> reply;
         try {
             reply = new ProcedureCaller<>(read).start();
@@ -252,9 +260,12 @@ final class Watcher {
             if (log != null) {
                 log.cancel(query);
             }
+        } else if (read.isLocal && (failure != null || !query.precedes(read.receipt))) {
+            query.outdate();
+            resume(query);
         } else if (failure != null) {
             onFailed(query, startNanos, StageFailures.causeOf(failure));
-        } else if (query.definition.firstType() == null || TransactionKey.isNull(read.result)) {
+        } else if ((query.definition.firstType() == null && !read.usesTime) || TransactionKey.isNull(read.result)) {
             end(
                     query,
                     new IllegalStateException("The live query "
@@ -272,25 +283,38 @@ final class Watcher {
         if (query.log != null) {
             query.log.queryCount--;
         }
-        query.log = receipt == null ? null : logs.computeIfAbsent(receipt.log(), WatchedLog::new);
+        query.log = receipt == null ? null : logs.computeIfAbsent(receipt.log(), this::startToWatch);
         if (query.log != null) {
             query.log.queryCount++;
         }
         long runNanos = receipt == null ? 0 : receipt.runNanos();
         query.session = receipt == null ? 0 : receipt.session();
+        query.index = receipt == null ? 0 : receipt.index();
         query.isPolled = receipt == null || receipt.usesTime();
         query.needsReplica = read.needsReplica;
-        query.isSlow = runNanos > WatchHandler.MAX_FAST_TIME.toNanos();
+        long pauseNanos = Math.min(runNanos, query.runNanos); // One slow run may be due to a pause of its node.
+        query.runNanos = runNanos;
+        query.isSlow = pauseNanos > WatchHandler.MAX_FAST_TIME.toNanos();
         query.counts.nanos().add(runNanos);
         query.onResult(read.result, hash);
         if (read.caller == null && hasNinthVersion(query)) {
             query.outdate();
         }
-        if (query.isSlow) { // It gets at most half of a thread.
-            node.schedule(Duration.ofNanos(runNanos), () -> resume(query));
+        if (query.isSlow) { // It gets about half of a thread.
+            node.schedule(Duration.ofNanos(pauseNanos), () -> resume(query));
         } else {
             resume(query);
         }
+    }
+
+    private WatchedLog startToWatch(String log) {
+        requestAnnouncements(log);
+        return new WatchedLog(log);
+    }
+
+    /** The lease level takes the request to the leader. Its loss only delays notices. */
+    private void requestAnnouncements(String log) {
+        var _ = node.<Done>readLog(log, Consistency.lease(), AnnounceCommits::new, CHECK_INTERVAL);
     }
 
     private synchronized void resume(LiveQuery query) {
@@ -321,7 +345,8 @@ final class Watcher {
         for (long id : notice.queries()) {
             LiveQuery query = byId.get(id);
             if (query != null) {
-                outdate(query);
+                query.onNotice();
+                proceed(query);
             }
         }
     }
@@ -334,7 +359,10 @@ final class Watcher {
 
     private synchronized void tick() {
         long nowNanos = node.nanoTime();
-        counters.queueAgeNanos.set(Math.max(ageOf(fast, nowNanos), ageOf(slow, nowNanos)));
+        counters.queueAgeNanos.set(lanes.values().stream()
+                .mapToLong(lane -> ageOf(lane, nowNanos))
+                .max()
+                .orElse(0));
         askedTypes.clear();
         notices.tick();
         outdateAll(query -> query.isPolled && !query.isBusy);
@@ -375,6 +403,8 @@ final class Watcher {
     private synchronized void onChecked(WatchedLog log, Checked reply) {
         log.isChecking = false;
         log.failingSinceNanos = null;
+        log.currentSession = reply.session();
+        requestAnnouncements(log.name);
         if (notices.revealsLoss(reply)) {
             onLostNotice(reply.session());
         }
@@ -385,6 +415,7 @@ final class Watcher {
 
     private synchronized void onCheckFailed(WatchedLog log, long startNanos, Throwable cause) {
         log.isChecking = false;
+        log.currentSession = 0;
         long sinceNanos = log.failingSinceNanos == null ? startNanos : log.failingSinceNanos;
         log.failingSinceNanos = sinceNanos;
         if (node.nanoTime() - sinceNanos >= giveUpAfter.toNanos()) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +29,8 @@ import org.uitto.replicated.internal.part.TransactionCounters;
 class LiveQueriesTest {
     private static final CompletableFuture<Boolean> RELEASED = new CompletableFuture<>();
     private static final AtomicInteger BLOCKED_RUNS = new AtomicInteger();
+    private static final CompletableFuture<Boolean> JAM_ENDED = new CompletableFuture<>();
+    private static final AtomicInteger JAMMED_RUNS = new AtomicInteger();
     private static final AtomicInteger ENDLESS_RUNS = new AtomicInteger();
 
     record PetsOf(String ownerId) implements Procedure<List<Pet>> {
@@ -48,6 +51,17 @@ class LiveQueriesTest {
                 RELEASED.join();
             }
             return count;
+        }
+    }
+
+    /** Waits for {@link #JAM_ENDED} in each run. */
+    record Jammed(int number) implements Procedure<Integer> {
+        @Override
+        public Integer run(Transaction tx) {
+            var _ = tx.get(Pet.KEY, "none");
+            JAMMED_RUNS.incrementAndGet();
+            JAM_ENDED.join();
+            return number;
         }
     }
 
@@ -107,6 +121,35 @@ class LiveQueriesTest {
             assertEquals(List.of(0, 1, 2), counts);
         } finally {
             RELEASED.complete(true);
+        }
+    }
+
+    @Test
+    @Tag("thorough")
+    void manySlowQueriesDelayNoneOfAnotherClass() {
+        try (var cluster = new TransactionCluster("", "a")) {
+            Pet rex = new Pet("anna", "Rex");
+            List<List<Pet>> results = watch(cluster.client, new PetsOf("anna"));
+            var live = TransactionCounters.of(cluster.client).liveQueries.ofProcedure(PetsOf.class.getName());
+            Waiting.waitAtMost(TIMEOUT).until(() -> live.nanos().sum() > 0);
+            List<CompletableFuture<Integer>> jammed = IntStream.range(0, 200)
+                    .mapToObj(number -> cluster.transactions
+                            .withTimeout(TIMEOUT.multipliedBy(2))
+                            .watch(new Jammed(number))
+                            .runWith(Sink.head(), cluster.client)
+                            .toCompletableFuture())
+                    .toList();
+            Waiting.waitAtMost(TIMEOUT).until(() -> JAMMED_RUNS.get() >= 4);
+
+            cluster.records(Pet.KEY).create("rex", rex);
+            awaitLast(List.of(rex), results);
+
+            JAM_ENDED.complete(true);
+            assertEquals(
+                    IntStream.range(0, 200).boxed().toList(),
+                    jammed.stream().map(CompletableFuture::join).toList());
+        } finally {
+            JAM_ENDED.complete(true);
         }
     }
 

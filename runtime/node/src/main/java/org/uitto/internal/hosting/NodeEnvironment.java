@@ -73,6 +73,11 @@ public interface NodeEnvironment {
 
     Remoting remoting();
 
+    /** See {@link Remoting#export}. */
+    default <T> ActorRef<T> export(ActorRef<T> actor) {
+        return remoting().export(actor);
+    }
+
     /** Returns the log of what is moved between nodes, and why. It has its own name, so that operators can enable only that. */
     default Logger placementLog() {
         return LoggerFactory.getLogger("org.uitto.Placement");

@@ -39,6 +39,11 @@ final class LeaderBehavior extends RoleBehavior<RoleState.Leader, LeaderRules> {
     private Idleness idleness = Idleness.NONE;
     private AbsentPeers absent = AbsentPeers.NONE;
 
+    /** The end of the latest {@link RaftInput.AnnounceCommits}; in the past without any. */
+    private long announcesUntilNanos;
+
+    private long lastCommitIndex;
+
     /**
      * The peers that were unresponsive when the group quiesced, and the time when it woke. They were not contacted in
      * between.
@@ -63,6 +68,7 @@ final class LeaderBehavior extends RoleBehavior<RoleState.Leader, LeaderRules> {
 
     LeaderBehavior(RoleContext node, RoleState.Leader state) {
         super(node, RoleState.Leader.class, state);
+        this.announcesUntilNanos = node.nowNanos();
         this.relocations = new AddressChanges(
                 2 * node.setup.settings().electionTimeoutMax().toNanos());
     }
@@ -100,10 +106,20 @@ final class LeaderBehavior extends RoleBehavior<RoleState.Leader, LeaderRules> {
     @Override
     Behavior<RaftInput> stay() {
         Transition replication = evaluate(LeaderRules::replicate);
+        boolean hasCommitted = state().commitIndex() > lastCommitIndex;
+        lastCommitIndex = state().commitIndex();
         if (!replication.sendNow().isEmpty()) {
             perform(replication);
         }
+        if (hasCommitted && node.nowNanos() - announcesUntilNanos < 0) {
+            perform(evaluate(LeaderRules::announceCommit));
+        }
         return this;
+    }
+
+    @Override
+    void announceCommits(RaftInput.AnnounceCommits request) {
+        announcesUntilNanos = node.nowNanos() + request.duration().toNanos();
     }
 
     @Override

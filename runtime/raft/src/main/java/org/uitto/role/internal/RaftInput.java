@@ -1,5 +1,6 @@
 package org.uitto.role.internal;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -98,6 +99,9 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
      * {@link StateMachineNotification.TransferAbandoned}.
      */
     record ProposalsHeld(long term) implements ForRole {}
+
+    /** Makes a leader send each new commit index to its followers at once, for some time. Ignored by other roles. */
+    record AnnounceCommits(Duration duration) implements ForRole {}
 
     /** The reply to {@link TransferLeadership}. */
     enum TransferReply {

@@ -128,6 +128,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
             case BootstrapTick _ -> same(node.bootstrapGuard()::tick);
             case StateMachineFailed failed -> onStateMachineFailed(failed);
             case ProposalsHeld held -> onProposalsHeld(held);
+            case RaftInput.AnnounceCommits request -> same(() -> announceCommits(request));
             case TransferLeadership request -> onTransferLeadership(request);
             case ChangeMembers request -> onChangeMembers(request);
             case GetStatus request -> onGetStatus(request);
@@ -139,6 +140,9 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
             case RaftInput.StartPermit _ -> Behaviors.unhandled(); // It precedes the first role.
         };
     }
+
+    /** Only a leader has commits to announce. */
+    void announceCommits(RaftInput.AnnounceCommits request) {}
 
     /** Handles entries to replicate. */
     abstract Behavior<RaftInput> onPropose(Propose propose);

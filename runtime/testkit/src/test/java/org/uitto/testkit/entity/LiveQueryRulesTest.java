@@ -58,6 +58,14 @@ class LiveQueryRulesTest {
         }
     }
 
+    /** Reads no entity before its time. */
+    record OpensAt(Instant time) implements Procedure<Integer> {
+        @Override
+        public Integer run(Transaction tx) {
+            return tx.now().isBefore(time) ? -1 : new VersionOf("a").run(tx);
+        }
+    }
+
     /** Breaks a rule once the label has a text. */
     record Faulty(String id) implements Procedure<String> {
         @Override
@@ -153,9 +161,30 @@ class LiveQueryRulesTest {
             Instant deadline = run.transactions().run(Transaction::now).plusSeconds(4);
             List<Boolean> held = run.watch(new IsLate(deadline, false));
             List<Boolean> onReplica = run.watch(new IsLate(deadline, true));
+            List<Integer> opened = run.watch(new OpensAt(deadline));
             run.runFor(Duration.ofSeconds(6));
+            assertEquals(List.of(-1, 0), opened);
             assertEquals(List.of(false, true), held);
             assertEquals(List.of(false, true), onReplica);
+        });
+    }
+
+    /** The transfers make the stream's replica a follower. Heartbeats are 50 ms apart. */
+    @Test
+    @Tag("thorough")
+    void aResultWaitsForNoHeartbeat() {
+        check("", run -> {
+            List<Integer> versions = run.watch(new VersionOf("a"));
+            for (int version = 1; version <= 12; version++) {
+                if (version % 4 == 1) {
+                    run.cluster().faults().handOver();
+                    run.runFor(Duration.ofSeconds(3));
+                }
+                run.transactions().blocking().call(new PutLabel("a", new Label(version, "")));
+                run.runFor(Duration.ofMillis(10));
+                assertEquals(version, versions.getLast());
+                run.runFor(Duration.ofMillis(107));
+            }
         });
     }
 

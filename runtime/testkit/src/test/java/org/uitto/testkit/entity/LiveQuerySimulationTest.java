@@ -272,6 +272,36 @@ class LiveQuerySimulationTest {
         });
     }
 
+    /** The notice arrives, but the read that follows it has to go to another replica. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    @Tag("thorough")
+    void takesNoResultFromAReplicaThatIsBehind(int number) {
+        check("", List.of(), streams -> {
+            EntityRun run = streams.run;
+            EntityTypesCluster cluster = run.cluster();
+            run.runFor(Duration.ofSeconds(3));
+            NodeId replica = watchedReplica(streams);
+            NodeId behind = cluster.nodes().stream()
+                    .filter(node -> !node.equals(replica))
+                    .toList()
+                    .get(number);
+            cluster.nodes().forEach(node -> cluster.faults().cut(node, behind));
+            run.call(new Boards.Bump());
+            run.transact(tx -> {
+                tx.schedule("bump", tx.now().plusMillis(100), new Boards.Bump());
+                return true;
+            });
+            run.runFor(Duration.ofMillis(50));
+
+            cluster.faults().cut(EntityTypesCluster.CLIENT, replica);
+            run.runFor(Duration.ofSeconds(2));
+            run.settle();
+
+            streams.assertCurrent();
+        });
+    }
+
     @Test
     @Tag("thorough")
     void sendsOnlyOrdinaryReadsUntilTheUpgrade() {

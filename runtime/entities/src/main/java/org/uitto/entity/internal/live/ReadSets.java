@@ -22,7 +22,7 @@ import org.uitto.entity.internal.view.ViewKeys;
  * The read sets of one type on one replica, from a snapshot until another is restored. It finds those that a commit
  * affects. Belongs to the replica's thread.
  */
-public final class ReadSets implements RecordChange.Reader {
+public final class ReadSets implements ReadSetOwner {
     private static final byte[][] NO_ROWS = {};
 
     /** A committed change. It links only to later ones, so that only the runs in progress retain them. */
@@ -98,7 +98,7 @@ public final class ReadSets implements RecordChange.Reader {
 
     /** Returns the read sets of a replica's state. */
     public static ReadSets of(EntityTable table) {
-        return Objects.requireNonNull(table.chain()).reader.readSets();
+        return ((ReadSetOwner) Objects.requireNonNull(table.chain()).reader).readSets();
     }
 
     /** Starts a run on the committed state. The caller must close the result. */
@@ -219,6 +219,11 @@ public final class ReadSets implements RecordChange.Reader {
         for (RecordChange previous; (previous = link.previous) != null; link = previous) {
             link.consume();
         }
+    }
+
+    @Override
+    public boolean hasViews() {
+        return false;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package org.uitto.entity.internal.live;
 
+import java.time.Duration;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.internal.part.ReplicaLocals;
@@ -23,10 +25,11 @@ public sealed interface WatchMessage extends KryoSerializable {
     /**
      * Accompanies a result. The session has its read set, or sends a notice.
      *
+     * @param index the log index of its moment
      * @param runNanos how long the procedure has run
      * @param usesTime whether it has read the clock, whose changes cause no notice
      */
-    record Receipt(String log, long session, long runNanos, boolean usesTime) implements WatchMessage {}
+    record Receipt(String log, long session, long index, long runNanos, boolean usesTime) implements WatchMessage {}
 
     /** Replaces a result. */
     enum Refusal implements WatchMessage {
@@ -54,6 +57,18 @@ public sealed interface WatchMessage extends KryoSerializable {
         @Override
         public Checked serve(ReplicaLocals replica) {
             return WatchSessions.of(replica).check(this);
+        }
+    }
+
+    /** A read at the leader, which then sends its commits to the followers at once. Their notices would otherwise wait for a heartbeat. */
+    record AnnounceCommits(ActorRef<Done> replyTo) implements WatchMessage, ReplicaLocals.Read {
+        /** Longer than the interval of the checks, each of which is followed by this request. */
+        private static final Duration DURATION = Duration.ofSeconds(3);
+
+        @Override
+        public Done serve(ReplicaLocals replica) {
+            replica.announceCommits.accept(DURATION);
+            return Done.getInstance();
         }
     }
 

@@ -198,7 +198,7 @@ public final class EntityNode {
 
     /** See {@code Remoting.export}. */
     public <T> ActorRef<T> export(ActorRef<T> actor) {
-        return raft.get().environment().remoting().export(actor);
+        return raft.get().environment().export(actor);
     }
 
     /** Leaves a group out of this node's status, readiness and metrics until {@code isInUse} completes. */

@@ -15,7 +15,6 @@ import org.uitto.entity.EntityPage;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.layout.GroupLayout;
 import org.uitto.entity.internal.layout.SliceRange;
-import org.uitto.entity.internal.live.ReadSets;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.StoredValue;
 import org.uitto.replicated.FailedEntities.Failure;
@@ -205,7 +204,7 @@ public final class EntityTable extends Entities implements StoredValues {
     /** Like {@link #chain}, but null for a type without views. */
     @Nullable
     public RecordChange lastChange() {
-        return lastChange == null || lastChange.reader instanceof ReadSets ? null : lastChange;
+        return lastChange != null && lastChange.reader.hasViews() ? lastChange : null;
     }
 
     /** Returns the latest link of the changes; null unless this is a state of a replica. */

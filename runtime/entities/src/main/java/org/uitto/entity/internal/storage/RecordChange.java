@@ -1,7 +1,6 @@
 package org.uitto.entity.internal.storage;
 
 import org.jspecify.annotations.Nullable;
-import org.uitto.entity.internal.live.ReadSets;
 
 /**
  * A link in the chain of the records that have changed between the committed {@link EntityTable} and a later version of it. Only a
@@ -12,7 +11,7 @@ public final class RecordChange {
     public interface Reader {
         void onCommitted(EntityTable table);
 
-        ReadSets readSets();
+        boolean hasViews();
     }
 
     public final Reader reader;

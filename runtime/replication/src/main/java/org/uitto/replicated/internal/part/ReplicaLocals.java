@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -26,12 +28,24 @@ public final class ReplicaLocals {
     /** Runs a task on the replica's thread, unless the replica has stopped. */
     public final Executor executor;
 
+    public final LongSupplier appliedIndex;
+
+    /** Makes a leader send each new commit index to the followers at once, for that long. */
+    public final Consumer<Duration> announceCommits;
+
     private final Map<Class<?>, Object> byClass = new HashMap<>();
 
-    public ReplicaLocals(ActorSystem<?> system, String log, Executor executor) {
+    public ReplicaLocals(
+            ActorSystem<?> system,
+            String log,
+            Executor executor,
+            LongSupplier appliedIndex,
+            Consumer<Duration> announceCommits) {
         this.system = system;
         this.log = log;
         this.executor = executor;
+        this.appliedIndex = appliedIndex;
+        this.announceCommits = announceCommits;
     }
 
     /** Returns the object of a class, which the first call creates. */

@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.replica;
 
+import java.time.Duration;
 import java.util.Map;
 import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.log.GroupId;
@@ -10,6 +11,7 @@ import org.uitto.replicated.internal.machine.StateMachineDefinition;
 import org.uitto.replicated.internal.messaging.GroupMessages;
 import org.uitto.replicated.internal.part.UnreadEvent;
 import org.uitto.replicated.internal.shared.PartHost;
+import org.uitto.role.internal.RaftInput;
 import org.uitto.store.internal.snapshot.SnapshotFolders;
 
 /** Connects the parts of a shared log to its replica. */
@@ -42,6 +44,11 @@ record ReplicaPartHost(ReplicaContext<?, ?, ?> replica) implements PartHost {
     @Override
     public long appliedIndex() {
         return replica.applied.index();
+    }
+
+    @Override
+    public void announceCommits(Duration duration) {
+        replica.raft.tell(new RaftInput.AnnounceCommits(duration));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package org.uitto.replicated.internal.shared;
 
+import java.time.Duration;
 import java.util.Map;
 import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
@@ -29,6 +30,9 @@ public interface PartHost {
     Map<String, Long> restoredUnpurgedIndexes();
 
     long appliedIndex();
+
+    /** Makes this node, if it leads, send each new commit index to the followers at once. */
+    void announceCommits(Duration duration);
 
     SnapshotFolders folders();
 

@@ -81,7 +81,8 @@ final class ProcedureHandler implements CallHandler<SharedState> {
         this.setup = Objects.requireNonNull(context.storage());
         this.counters = TransactionCounters.of(context.system());
         this.platform = Platform.of(context.system());
-        this.locals = new ReplicaLocals(context.system(), setup.group(), setup.replica());
+        this.locals = new ReplicaLocals(
+                context.system(), setup.group(), setup.replica(), host::appliedIndex, host::announceCommits);
     }
 
     @Override

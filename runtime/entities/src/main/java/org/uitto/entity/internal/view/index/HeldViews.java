@@ -39,6 +39,8 @@ public final class HeldViews {
             @Nullable Rejection refusal,
             @Nullable Rejection refusalIfSkipping) {}
 
+    private static final int FIRST_BATCH_SIZE = 32;
+
     private final EntityTypeKey<?> key;
     private final SliceRange slices;
     private final @Nullable ViewIndex index;
@@ -78,6 +80,9 @@ public final class HeldViews {
         return new BatchIterator<>() {
             private @Nullable ViewRange rest = query.range;
 
+            /** It grows, because many readers want only the first rows of a large range. */
+            private int batchSize = FIRST_BATCH_SIZE;
+
             @Override
             protected @Nullable List<ViewReply.Row> nextBatch() {
                 ViewRange wanted = rest;
@@ -87,8 +92,9 @@ public final class HeldViews {
                 HeldRecords held = records.get();
                 return held.read(stored -> {
                     RowSource source = own.sourceOf(recent.get(), held, stored);
-                    ViewReply page = new RangeReader(own, view, source, true, query.onSkipped != null)
-                            .scan(wanted, ViewQuery.MAX_PAGE_ROWS);
+                    ViewReply page =
+                            new RangeReader(own, view, source, true, query.onSkipped != null).scan(wanted, batchSize);
+                    batchSize = Math.min(4 * batchSize, ViewQuery.MAX_PAGE_ROWS);
                     if (query.onSkipped != null) {
                         query.onSkipped.accept(page.skipped());
                     }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.internal.layout.SliceRange;
+import org.uitto.entity.internal.live.ReadSetOwner;
 import org.uitto.entity.internal.live.ReadSets;
 import org.uitto.entity.internal.storage.DiskStore;
 import org.uitto.entity.internal.storage.EntityRecord;
@@ -43,7 +44,7 @@ import org.uitto.store.internal.StoreView;
  * The views of one replica, from a snapshot until another is restored. They follow the committed state, and are no part of it. Belongs to
  * the replica's thread.
  */
-public final class ViewIndex implements RecordChange.Reader {
+public final class ViewIndex implements ReadSetOwner {
     /** The rows of the heap store at the cut of a split, for the new group. */
     private record Handover(SliceRange slices, ViewRows rows, int builtSlices) {}
 
@@ -118,6 +119,11 @@ public final class ViewIndex implements RecordChange.Reader {
 
     void onBuiltBefore(List<ViewKeys> built) {
         views.stream().filter(view -> built.contains(view.keys)).forEach(view -> view.wasBuilt = true);
+    }
+
+    @Override
+    public boolean hasViews() {
+        return true;
     }
 
     @Override

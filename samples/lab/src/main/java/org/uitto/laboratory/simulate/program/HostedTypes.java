@@ -30,6 +30,7 @@ final class HostedTypes {
     private final SequenceChecker sequence;
 
     private final ScheduleChecker schedule;
+    private final LiveQueryChecker liveQueries;
     private final EntityCluster cluster;
     private final SeededRandom random;
     private final boolean hasSharedLog;
@@ -49,6 +50,7 @@ final class HostedTypes {
         this.records = new RecordType(cluster);
         this.sequence = new SequenceChecker(cluster);
         this.schedule = new ScheduleChecker(cluster);
+        this.liveQueries = new LiveQueryChecker(cluster);
         this.hasSharedLog = cluster.setup().sharing() != Sharing.NONE;
         this.lateChance = hasSharedLog && random.chance(0.5) ? 0.3 : 0;
     }
@@ -121,6 +123,7 @@ final class HostedTypes {
     /** May send a command to each type that shares the log. */
     void send(EntityProcess sender) {
         schedule.send(sender.process());
+        liveQueries.send(sender.process());
         for (AddedType type : hasSharedLog ? added() : List.<AddedType>of()) {
             if (type.isIn(sender.process()) && random.chance(0.3)) {
                 boolean mustSucceed = cluster.isFailureFree();
@@ -155,6 +158,7 @@ final class HostedTypes {
     void checkStreams() {
         added().stream().filter(type -> hasSharedLog && type.isDeployed()).forEach(AddedType::checkStream);
         schedule.check();
+        liveQueries.check();
     }
 
     List<Runnable> checkpoints() {

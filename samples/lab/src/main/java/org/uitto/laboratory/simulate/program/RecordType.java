@@ -104,7 +104,14 @@ final class RecordType {
 
     /** Its version changes with those of the cart's views, so the leader may lack it during a rollout. */
     private static View<Item, Item> viewOf(Release release) {
-        int version = release.version(Edit.CHANGE_VIEWS, Edit.RESTORE_VIEW);
+        return viewOf(viewVersionOf(release));
+    }
+
+    static int viewVersionOf(Release release) {
+        return release.version(Edit.CHANGE_VIEWS, Edit.RESTORE_VIEW);
+    }
+
+    static View<Item, Item> viewOf(int version) {
         return View.of(KEY, "bucket", version, (id, item) -> List.of(View.row(Key.of(item.bucket(), id), item)));
     }
 

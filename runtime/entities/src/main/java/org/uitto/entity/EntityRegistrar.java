@@ -30,7 +30,7 @@ import org.uitto.entity.internal.view.ViewRequest;
 import org.uitto.kryo.KryoRegistrar;
 import org.uitto.kryo.KryoRegistrations;
 import org.uitto.replicated.internal.codec.NumberedEvent;
-import org.uitto.replicated.internal.part.CallScheduler;
+import org.uitto.replicated.internal.machine.CallScheduler;
 
 /**
  * Registers the Kryo serializers for the commands, replies, events and state of the entity host. Named in

@@ -41,8 +41,8 @@ import org.uitto.internal.admin.SplitChecks.Participation;
 import org.uitto.internal.types.HostedType;
 import org.uitto.replicated.Consistency;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.machine.CallScheduler;
 import org.uitto.replicated.internal.machine.EntityAddressing;
-import org.uitto.replicated.internal.part.CallScheduler;
 import org.uitto.replicated.internal.release.ReleaseId;
 
 /**

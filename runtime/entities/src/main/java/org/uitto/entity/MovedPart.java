@@ -9,8 +9,8 @@ import org.uitto.entity.internal.schedule.ScheduledCall;
 import org.uitto.entity.internal.transaction.KeyBehavior;
 import org.uitto.internal.types.HostedType;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.machine.CallScheduler;
 import org.uitto.replicated.internal.machine.EntityAddressing;
-import org.uitto.replicated.internal.part.CallScheduler;
 
 /** The group that a move has placed in a shared log. */
 record MovedPart(

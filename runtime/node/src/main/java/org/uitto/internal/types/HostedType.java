@@ -2,8 +2,8 @@ package org.uitto.internal.types;
 
 import java.util.Optional;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.machine.CallScheduler;
 import org.uitto.replicated.internal.machine.EntityAddressing;
-import org.uitto.replicated.internal.part.CallScheduler;
 import org.uitto.replicated.internal.shared.SharedLog;
 
 /** An entity type that the application has initialized on this node, as its {@link TypePlacement} sees it. */

@@ -17,7 +17,7 @@ import org.uitto.entity.internal.table.TableCatalog;
 import org.uitto.entity.records.Sequence;
 import org.uitto.replicated.MessageStatus;
 import org.uitto.replicated.internal.effect.KeyScope;
-import org.uitto.replicated.internal.part.CallScheduler;
+import org.uitto.replicated.internal.machine.CallScheduler;
 import org.uitto.replicated.internal.part.Transact;
 
 /** Empties the entity types of a running node between tests, which is much faster than a restart. Not for production data. */

@@ -26,8 +26,8 @@ import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.MessageStatus;
 import org.uitto.replicated.MessageStatus.Kind;
 import org.uitto.replicated.MessageStatus.Problem;
+import org.uitto.replicated.internal.machine.CallScheduler;
 import org.uitto.replicated.internal.machine.RejectionException;
-import org.uitto.replicated.internal.part.CallScheduler;
 import org.uitto.replicated.internal.protocol.Rejection;
 
 /**

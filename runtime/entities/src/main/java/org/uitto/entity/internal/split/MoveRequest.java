@@ -24,8 +24,8 @@ import org.uitto.entity.internal.routing.MoveCommand;
 import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.platform.Platform;
 import org.uitto.replicated.Consistency;
-import org.uitto.replicated.internal.part.CallScheduler.FindCalls;
-import org.uitto.replicated.internal.part.CallScheduler.FoundCalls;
+import org.uitto.replicated.internal.machine.CallScheduler.FindCalls;
+import org.uitto.replicated.internal.machine.CallScheduler.FoundCalls;
 import org.uitto.text.internal.Durations;
 
 /** The caller's side of one move: checks it, records it in the layout, and waits until the {@link SplitCoordinator} has ended it. */

@@ -12,8 +12,8 @@ import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.KeepEvents;
 import org.uitto.replicated.ReplicatedBehavior;
+import org.uitto.replicated.internal.machine.CallScheduler;
 import org.uitto.replicated.internal.machine.StateMachineDefinition;
-import org.uitto.replicated.internal.part.CallScheduler;
 import org.uitto.replicated.internal.part.Transact;
 
 /**

@@ -1,4 +1,4 @@
-package org.uitto.replicated.internal.part;
+package org.uitto.replicated.internal.machine;
 
 import java.util.List;
 import java.util.Optional;
@@ -8,8 +8,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.MessageStatus;
-import org.uitto.replicated.internal.machine.Mailboxes;
-import org.uitto.replicated.internal.machine.StateMachineContext;
+import org.uitto.replicated.internal.part.LeaderCall;
+import org.uitto.replicated.internal.part.ResultSources;
+import org.uitto.replicated.internal.part.Transact;
 
 /**
  * The scheduled calls of one replica of a shared log, which are the records of {@link Transact#CALLS_PART}; see

@@ -80,7 +80,7 @@ public final class HeldViews {
         return new BatchIterator<>() {
             private @Nullable ViewRange rest = query.range;
 
-            /** It grows, because many readers want only the first rows of a large range. */
+            // It grows, because many readers want only the first rows of a large range.
             private int batchSize = FIRST_BATCH_SIZE;
 
             @Override

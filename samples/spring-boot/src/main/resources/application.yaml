@@ -8,6 +8,8 @@ uitto:
     c: 127.0.0.1:7353
   data-directory: data/${uitto.node}
 
+tickets.reservation-time: 5m
+
 server:
   address: 127.0.0.1
   port: 8081

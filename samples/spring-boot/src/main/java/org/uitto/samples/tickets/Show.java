@@ -26,14 +26,27 @@ final class Show extends ReplicatedBehavior<Show.Command, Show.Event, Show.State
 
     record Book(String customer, int seats, ActorRef<StatusReply<State>> replyTo) implements Command {}
 
+    /** Takes seats off sale for a {@link Reservation}. */
+    record Hold(int seats, ActorRef<StatusReply<State>> replyTo) implements Command {}
+
+    record Release(int seats) implements Command {}
+
     sealed interface Event extends KryoSerializable {}
 
     record Opened(String city, int seats, int priceCents) implements Event {}
 
     record Booked(String customer, int seats) implements Event {}
 
+    record Held(int seats) implements Event {}
+
+    record Released(int seats) implements Event {}
+
     /** @param city empty until the show is opened */
-    record State(String city, int free, int priceCents) implements KryoSerializable {}
+    record State(String city, int free, int priceCents) implements KryoSerializable {
+        State plusFree(int seats) {
+            return new State(city, free + seats, priceCents);
+        }
+    }
 
     @Override
     protected State emptyState() {
@@ -45,6 +58,8 @@ final class Show extends ReplicatedBehavior<Show.Command, Show.Event, Show.State
         return (state, command) -> switch (command) {
             case Open open -> open(state, open);
             case Book book -> book(state, book);
+            case Hold hold -> hold(state, hold);
+            case Release release -> Effect().persist(new Released(release.seats()));
         };
     }
 
@@ -59,7 +74,7 @@ final class Show extends ReplicatedBehavior<Show.Command, Show.Event, Show.State
 
     private Effect<Event, State> book(State show, Book book) {
         if (book.seats() > show.free()) {
-            return Effect().reply(book.replyTo(), StatusReply.error("The show has " + show.free() + " free seats."));
+            return Effect().reply(book.replyTo(), tooFewSeats(show));
         }
         // The message is committed with the event, so the customer is charged exactly once.
         return Effect()
@@ -68,11 +83,23 @@ final class Show extends ReplicatedBehavior<Show.Command, Show.Event, Show.State
                 .thenReply(book.replyTo(), StatusReply::success);
     }
 
+    private Effect<Event, State> hold(State show, Hold hold) {
+        return hold.seats() > show.free()
+                ? Effect().reply(hold.replyTo(), tooFewSeats(show))
+                : Effect().persist(new Held(hold.seats())).thenReply(hold.replyTo(), StatusReply::success);
+    }
+
+    private static StatusReply<State> tooFewSeats(State show) {
+        return StatusReply.error("The show has " + show.free() + " free seats.");
+    }
+
     @Override
     protected EventHandler<State, Event> eventHandler() {
         return (show, event) -> switch (event) {
             case Opened opened -> new State(opened.city(), opened.seats(), opened.priceCents());
-            case Booked booked -> new State(show.city(), show.free() - booked.seats(), show.priceCents());
+            case Booked booked -> show.plusFree(-booked.seats());
+            case Held held -> show.plusFree(-held.seats());
+            case Released released -> show.plusFree(released.seats());
         };
     }
 }

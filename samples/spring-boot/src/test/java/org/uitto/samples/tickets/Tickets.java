@@ -78,13 +78,16 @@ final class Tickets {
     }
 
     static ProcessBuilder jar(Path jar, Path folder, Map<String, String> variables, String... arguments) {
+        return java(List.of("-jar", jar.toString()), folder, variables, arguments);
+    }
+
+    static ProcessBuilder java(List<String> program, Path folder, Map<String, String> variables, String... arguments) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx512m",
                 "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-jar",
-                jar.toString()));
+                "-XX:+UseSerialGC"));
+        command.addAll(program);
         command.addAll(List.of(arguments));
         ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
         builder.environment().putAll(variables);

@@ -4,18 +4,18 @@ import { History, element, avatar } from './history.js';
 
 const $ = id => document.getElementById(id);
 const READ = 'uitto-chat-read';
-const stored = (key, otherwise) => JSON.parse(localStorage.getItem(key) ?? 'null') ?? otherwise;
+const DRAFTS = 'uitto-chat-drafts';
 
 const outbox = await Outbox.open();
 const connection = new Connection(location.origin);
-const history = new History(before => connection.send({ t: 'history', room, before }));
+const history = new History(before => connection.send({ t: 'history', before }));
 const rooms = new Map();
-const leaders = new Map();
-const read = stored(READ, {});
+const read = JSON.parse(localStorage.getItem(READ) ?? '{}');
+const drafts = JSON.parse(sessionStorage.getItem(DRAFTS) ?? '{}');
 let name = sessionStorage.getItem('uitto-chat-name') ?? '';
 let room = sessionStorage.getItem('uitto-chat-room') ?? 'lobby';
 let node = '';
-let nodes = [];
+let leadership = null;
 let ready = false;
 let noticeUntil = 0;
 
@@ -51,9 +51,10 @@ connection.addEventListener('open', hello);
 connection.addEventListener('lost', ({ detail }) => {
   ready = false;
   outbox.disconnected();
-  leaders.clear();
+  leadership = null;
   if (detail.node.id && detail.reason !== 'leaderless') lostNode = detail.node.id;
   showStatus();
+  showPending();
 });
 let lostNode = '';
 
@@ -65,9 +66,8 @@ connection.addEventListener('message', ({ detail: message }) => {
 const handlers = {
   welcome(message) {
     node = message.node;
-    nodes = message.nodes;
     ready = true;
-    connection.setNodes(nodes, node);
+    connection.setNodes(message.nodes, node);
     joined();
     if (lostNode && lostNode !== node) showInfo(`Node ${lostNode} is unresponsive. Reconnected to node ${node}.`);
     lostNode = '';
@@ -84,12 +84,13 @@ const handlers = {
       rooms.set(known.id, known);
       read[known.id] ??= known.last;
     }
-    if (!rooms.has(room)) room = 'lobby';
     showRooms();
   },
-  leader({ room: of, leader, term }) {
-    leaders.set(of, { leader, term });
-    if (of === room) showStatus();
+  leader(message) {
+    const hasChanged = message.leader !== leadership?.leader;
+    leadership = message;
+    showStatus();
+    if (hasChanged) showPending();
   },
   messages(message) {
     if (message.room !== room) return;
@@ -97,7 +98,9 @@ const handlers = {
       history.prepend(message.list, message.older);
       return;
     }
-    if (message.begins) read[room] = Math.min(read[room], message.list.at(-1)?.seq ?? 0); // The stored position may be from another cluster.
+    const last = message.list.at(-1)?.seq ?? 0;
+    rooms.set(room, { id: room, title: message.title, last: message.begins ? last : Math.max(last, history.last) });
+    if (message.begins) read[room] = Math.min(read[room] ?? last, last); // The stored position may be from another cluster.
     history.add(message.list, message.begins, message.older);
     const mine = Math.max(0, ...message.list.map(item => item.mine));
     if (mine > 0) outbox.onCommitted(room, mine);
@@ -113,9 +116,11 @@ const handlers = {
     enter(id);
   },
   'not-opened': ({ reason }) => { $('open-problem').textContent = reason; },
-  'no-room': () => setTimeout(() => ready && subscribe(history.last || -1), 500),
-  goodbye: ({ reason }) => notice(reason, 'error', 15_000),
-  tick() {},
+  'no-room'({ room: id }) {
+    rooms.delete(id);
+    if (id === room && id !== 'lobby') enter('lobby');
+  },
+  goodbye: ({ code, reason }) => { if (code !== 'unavailable') notice(reason, 'error', 15_000); },
 };
 
 const subscribe = after => connection.send({ t: 'look', room, after, session: outbox.session(room) });
@@ -123,13 +128,14 @@ const subscribe = after => connection.send({ t: 'look', room, after, session: ou
 outbox.addEventListener('change', showPending);
 outbox.addEventListener('rejected', ({ detail }) => {
   notice(detail.reason, 'error', 15_000);
-  if (detail.room === room) $('text').value = [...detail.items.map(item => item.text), $('text').value].filter(Boolean).join('\n');
+  const to = rooms.has(detail.room) ? detail.room : room;
+  setDraft(to, [detail.text, to === room ? $('text').value : drafts[to]].filter(Boolean).join('\n'));
 });
+outbox.addEventListener('delayed', ({ detail }) => notice(`${detail.reason} Your message stays queued.`, 'waiting', 2000));
 
 // Rendering
 
 function showStatus() {
-  const leadership = leaders.get(room);
   const pendingCount = outbox.waiting(room).length;
   connection.setAvailable(ready && Boolean(leadership?.leader) && outbox.age() < 6000);
   let text;
@@ -168,8 +174,10 @@ function showInfo(text) { notice(text, 'info', 6000); }
 
 const unread = known => Math.max(0, known.last - (read[known.id] ?? known.last));
 
+const sortedRooms = () => [...rooms.values()].sort((a, b) => (b.id === 'lobby') - (a.id === 'lobby') || a.title.localeCompare(b.title));
+
 function showRooms() {
-  const list = [...rooms.values()].map(known => {
+  const list = sortedRooms().map(known => {
     const count = known.id === room && isLatestVisible() ? 0 : unread(known);
     const button = element('button', {
       class: `room${count ? ' unread' : ''}`, type: 'button', 'data-room': known.id, 'aria-current': String(known.id === room),
@@ -195,16 +203,17 @@ function showPeople(names) {
 }
 
 function showPending() {
-  const isBlocked = !ready || !leaders.get(room)?.leader;
-  history.showPending(outbox.waiting(room), isBlocked ? 'waiting for a leader' : 'sending');
+  const isBlocked = !ready || !leadership?.leader;
+  history.showPending(outbox.waiting(room), name, isBlocked ? 'waiting for a leader' : 'sending');
 }
 
 const isLatestVisible = () => !document.hidden && history.isAtEnd;
 
 function markRead() {
-  if (!isLatestVisible() || !rooms.has(room)) return;
-  read[room] = Math.max(read[room] ?? 0, history.last);
-  localStorage.setItem(READ, JSON.stringify(read));
+  if (isLatestVisible() && rooms.has(room)) {
+    read[room] = Math.max(read[room] ?? 0, history.last);
+    localStorage.setItem(READ, JSON.stringify(read));
+  }
   showRooms();
 }
 document.addEventListener('visibilitychange', markRead);
@@ -215,7 +224,8 @@ function enter(id) {
   if (id !== room || history.last === 0) {
     room = id;
     sessionStorage.setItem('uitto-chat-room', room);
-    history.clear(name);
+    history.clear();
+    $('text').value = drafts[room] ?? '';
     const known = rooms.get(room);
     if (known && unread(known) > 0) history.newFrom = read[room] + 1;
     showPeople([]);
@@ -229,11 +239,33 @@ function enter(id) {
 
 // Posting
 
+function setDraft(of, text) {
+  drafts[of] = text || undefined;
+  sessionStorage.setItem(DRAFTS, JSON.stringify(drafts));
+  if (of === room && $('text').value !== text) $('text').value = text;
+}
+$('text').addEventListener('input', () => setDraft(room, $('text').value));
+
+// A browser cuts pasted or dropped text at the field's limit, without a word.
+for (const [field, report] of [
+  [$('text'), text => notice(text, 'error', 15_000)],
+  [$('new-title'), text => { $('open-problem').textContent = text; }],
+  [$('name'), text => { $('name-problem').textContent = text; }],
+]) {
+  const check = (data, replaced) => {
+    const added = data.getData('text/plain').replaceAll('\r\n', '\n').length;
+    const cut = field.value.length - replaced + added - field.maxLength;
+    if (cut > 0) report(`The pasted text was cut by ${cut} ${cut === 1 ? 'character' : 'characters'}: the limit is ${field.maxLength}.`);
+  };
+  field.addEventListener('paste', event => check(event.clipboardData, field.selectionEnd - field.selectionStart));
+  field.addEventListener('drop', event => check(event.dataTransfer, 0));
+}
+
 const post = () => {
   const text = $('text').value.replace(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f]/g, ' ').trim();
   if (!text || !name) return;
-  outbox.add(room, text, Math.max(history.last, rooms.get(room)?.last ?? 0));
-  $('text').value = '';
+  outbox.add(room, text);
+  setDraft(room, '');
   history.toEnd();
   showStatus();
 };
@@ -259,7 +291,7 @@ $('open-room').addEventListener('submit', event => {
 document.addEventListener('keydown', event => {
   if (event.altKey && (event.key === 'ArrowDown' || event.key === 'ArrowUp') && rooms.size > 1) {
     event.preventDefault();
-    const ids = [...rooms.keys()];
+    const ids = sortedRooms().map(known => known.id);
     const step = event.key === 'ArrowDown' ? 1 : -1;
     enter(ids[(ids.indexOf(room) + step + ids.length) % ids.length]);
   } else if (event.key === 'Escape') {
@@ -300,7 +332,8 @@ $('theme').addEventListener('click', () => {
   applyTheme(next);
 });
 
-history.clear(name);
+$('text').value = drafts[room] ?? '';
+showPending();
 if (name) connection.start();
 else $('join').showModal();
 showRooms();

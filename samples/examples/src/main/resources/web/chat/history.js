@@ -42,7 +42,7 @@ export class History {
   #messages = [];
   #missed = 0;
   #loadOlder;
-  #name = '';
+  #requested = 0;
   newFrom = Infinity;
 
   constructor(loadOlder) {
@@ -58,8 +58,7 @@ export class History {
   get last() { return this.#messages.at(-1)?.seq ?? 0; }
   get isAtEnd() { return this.#isAtEnd; }
 
-  clear(name) {
-    this.#name = name;
+  clear() {
     this.#messages = [];
     this.#log.replaceChildren();
     this.#pending.replaceChildren();
@@ -72,6 +71,7 @@ export class History {
 
   /** Appends newer messages. */
   add(list, replace, older) {
+    this.#requested = 0; // A new connection starts with this call, and has not got the last request.
     if (replace) {
       this.#messages = [];
       this.#log.replaceChildren();
@@ -93,13 +93,12 @@ export class History {
 
   /** Prepends older messages, without announcing them to screen readers. */
   prepend(list, older) {
-    this.#older.hidden = !older;
     const first = this.#messages[0];
-    const before = list.filter(message => !first || message.seq < first.seq);
-    if (before.length === 0) return;
+    if (!first || list.at(-1)?.seq !== first.seq - 1) return; // The reply to an outdated request.
+    this.#older.hidden = !older;
     const height = this.#scroll.scrollHeight - this.#scroll.scrollTop;
     this.#log.setAttribute('aria-live', 'off');
-    this.#messages = [...before, ...this.#messages];
+    this.#messages = [...list, ...this.#messages];
     const nodes = [];
     this.#messages.forEach((message, i) => nodes.push(...this.#render(message, this.#messages[i - 1])));
     this.#log.replaceChildren(...nodes);
@@ -108,10 +107,10 @@ export class History {
   }
 
   /** Shows the messages that have not been acknowledged yet. */
-  showPending(items, state) {
+  showPending(items, name, state) {
     this.#pending.replaceChildren(...items.map(item => element('li', { class: 'message first' },
-      avatar(this.#name),
-      element('p', { class: 'who' }, element('span', { class: 'name' }, this.#name), element('span', { class: 'state' }, ` · ${state}`)),
+      avatar(name),
+      element('p', { class: 'who' }, element('span', { class: 'name' }, name), element('span', { class: 'state' }, ` · ${state}`)),
       element('p', { class: 'text' }, item.text))));
     if (items.length > 0) this.#empty.hidden = true;
     if (this.#isAtEnd) this.toEnd();
@@ -153,7 +152,9 @@ export class History {
 
   #requestOlder() {
     const first = this.#messages[0];
-    if (first && !this.#older.hidden) this.#loadOlder(first.seq);
+    if (!first || this.#older.hidden || first.seq === this.#requested) return;
+    this.#requested = first.seq;
+    this.#loadOlder(first.seq);
   }
 
   #setMissed(count) {

@@ -67,9 +67,8 @@ export class Outbox extends EventTarget {
     return Number.isFinite(oldest) ? Date.now() - oldest : 0;
   }
 
-  /** @param last the room's last known sequence number; a new session has no messages before it */
-  add(room, text, last) {
-    const queue = this.#rooms[room] ??= { session: randomId(), since: last, next: 1, waiting: [] };
+  add(room, text) {
+    const queue = this.#rooms[room] ??= { session: randomId(), next: 1, waiting: [] };
     queue.waiting.push({ n: queue.next++, text, at: Date.now() });
     this.#save();
     this.#changed(room);
@@ -89,10 +88,9 @@ export class Outbox extends EventTarget {
       this.#retryAfter(reply.room, 0);
     } else if (reply.retryMillis) {
       this.#retryAfter(reply.room, reply.retryMillis);
-    } else if (reply.code === 'forgotten') {
-      this.#reject(reply.room, queue.waiting.splice(0), reply.reason);
+      this.dispatchEvent(new CustomEvent('delayed', { detail: reply }));
     } else if (queue.waiting[0]?.n === reply.n) {
-      this.#reject(reply.room, queue.waiting.splice(0, 1), reply.reason);
+      this.#reject(reply.room, queue.waiting.shift().text, reply.reason);
     } else {
       this.#retryAfter(reply.room, 300); // Retry after the earlier messages are resolved.
     }
@@ -103,10 +101,10 @@ export class Outbox extends EventTarget {
     if (this.#rooms[room]) this.#acknowledge(room, n);
   }
 
-  #reject(room, items, reason) {
+  #reject(room, text, reason) {
     this.#renumber(this.#rooms[room]);
     this.#retryAfter(room, 0);
-    this.dispatchEvent(new CustomEvent('rejected', { detail: { room, items, reason } }));
+    this.dispatchEvent(new CustomEvent('rejected', { detail: { room, text, reason } }));
   }
 
   /** Moves the remaining messages to a new session, because sequence numbers must have no gaps. None of them can have been accepted. */
@@ -145,7 +143,7 @@ export class Outbox extends EventTarget {
     for (const item of queue.waiting.slice(0, MAX_IN_FLIGHT)) {
       if (this.#send && item.n > (this.#sent.get(room) ?? 0)) {
         this.#sent.set(room, item.n);
-        this.#send({ t: 'post', room, session: queue.session, n: item.n, since: queue.since, text: item.text });
+        this.#send({ t: 'post', room, session: queue.session, n: item.n, text: item.text });
       }
     }
   }

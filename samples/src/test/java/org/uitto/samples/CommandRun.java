@@ -7,8 +7,8 @@ import org.uitto.tools.cli.OperatorCommand;
 import picocli.CommandLine;
 
 /** The exit code and the output of a command that was run in this process. */
-record CommandRun(int exitCode, String out, String err) {
-    static CommandRun of(String... arguments) {
+public record CommandRun(int exitCode, String out, String err) {
+    public static CommandRun of(String... arguments) {
         return of(Main.commandLine(), arguments);
     }
 

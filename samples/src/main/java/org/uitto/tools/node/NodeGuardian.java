@@ -166,7 +166,7 @@ final class NodeGuardian extends AbstractBehavior<NodeGuardian.Input> {
         String group = change.group().value();
         if (!group.startsWith(SharedLog.PREFIX)
                 && actors.stream().noneMatch(actor -> actor.id().equals(group))) {
-            return this; // A chat room, of which there may be many.
+            return this; // One of an actor's further groups, of which there may be many.
         } else if (change.role() == Role.HALTED) {
             return pollStatus(); // Only the status has the reason.
         }

@@ -17,6 +17,7 @@ import java.util.logging.Level;
 import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.openqa.selenium.JavascriptException;
+import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebDriverException;
@@ -100,6 +101,19 @@ public final class Browser implements AutoCloseable {
     /** Presses keys, wherever the focus is. */
     public void press(CharSequence... keys) {
         new Actions(driver).sendKeys(keys).perform();
+    }
+
+    /** Pastes {@code text} from the clipboard into the focused field. */
+    void paste(String text) {
+        run(
+                "document.addEventListener('copy', event => { event.preventDefault();"
+                        + " event.clipboardData.setData('text/plain', arguments[0]); }, { once: true })",
+                text);
+        new Actions(driver)
+                .keyDown(Keys.CONTROL)
+                .sendKeys("cv")
+                .keyUp(Keys.CONTROL)
+                .perform();
     }
 
     void reload() {

@@ -32,7 +32,7 @@ import org.uitto.tools.web.WebAddress;
 @Tag("long")
 @Timeout(600)
 class DemoPagesTest {
-    private static final String ROOM = "chat-room-lobby";
+    private static final String LOG = "shared-main";
     private static final WebAddress PAGE = new WebAddress("127.0.0.1", LoopbackPorts.one());
 
     private static @Nullable LocalCluster started;
@@ -68,7 +68,7 @@ class DemoPagesTest {
 
     private static Browser openCluster() {
         Browser browser = Browser.start();
-        browser.openWhenServed(PAGE.url() + "/cluster/?group=" + ROOM);
+        browser.openWhenServed(PAGE.url() + "/cluster/?group=" + LOG);
         awaitHealthy(browser);
         return browser;
     }
@@ -195,7 +195,7 @@ class DemoPagesTest {
         try (Browser page = openCluster();
                 Browser shown = Browser.start();
                 Browser chat = joinChat()) {
-            shown.openWhenServed(cluster().pages("a") + "/cluster/?group=" + ROOM);
+            shown.openWhenServed(cluster().pages("a") + "/cluster/?group=" + LOG);
             chat.run("let i = 0; setInterval(() => { document.getElementById('text').value = 'log ' + ++i;"
                     + " document.getElementById('composer').requestSubmit() }, 450)");
             for (int kills = 0; kills < 2; kills++) {

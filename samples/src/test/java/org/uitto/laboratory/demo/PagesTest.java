@@ -3,6 +3,7 @@ package org.uitto.laboratory.demo;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ import org.uitto.tools.commandline.ActorSystems;
 /** The chat in a real browser, with real nodes that fail. Skipped without a browser. */
 @Timeout(600)
 class PagesTest {
-    private static final String ROOM = "chat-room-lobby";
+    private static final String LOG = "shared-main";
     private static final int EACH = 100;
     private static final String HEALTH = "document.getElementById('status').dataset.state";
 
@@ -45,7 +46,8 @@ class PagesTest {
     static void start() {
         Optional<String> whyNoBrowser = Browser.unavailableReason();
         assumeTrue(whyNoBrowser.isEmpty(), () -> whyNoBrowser.orElse(""));
-        LocalCluster cluster = LocalCluster.create(SampleActor.CHAT);
+        LocalCluster cluster =
+                LocalCluster.create(List.of(SampleActor.CHAT, SampleActor.COUNTER), LocalCluster.Options.NONE);
         started = cluster;
         cluster.startAll();
         client = ActorSystems.startClient(ActorSystems.load(cluster.clientConfig()));
@@ -150,15 +152,15 @@ class PagesTest {
                         + " if (i === " + EACH + ") clearInterval(timer); }, 230)");
             }
             for (int kills = 0; kills < 3; kills++) {
-                a.await("all follow a leader", () -> allFollow(ROOM));
+                a.await("all follow a leader", () -> allFollow(LOG));
                 List<String> leaders = new ArrayList<>();
                 a.await("a leader", () -> {
-                    leader(ROOM).ifPresent(leaders::add);
+                    leader(LOG).ifPresent(leaders::add);
                     return !leaders.isEmpty();
                 });
                 String leader = leaders.getFirst();
                 cluster().kill(leader);
-                a.await("a leader other than " + leader, () -> leader(ROOM).isPresent());
+                a.await("a leader other than " + leader, () -> leader(LOG).isPresent());
                 cluster().start(leader);
             }
 
@@ -226,20 +228,69 @@ class PagesTest {
 
     @Tag("thorough")
     @Test
-    void aNewRoomIsVisibleToAllUsers() {
+    void aRoomIsCreatedAndUsedWhileTheKilledLeaderIsDown() {
         try (Browser one = join("a", "Aino");
                 Browser other = join("b", "Lempi")) {
-            one.run("document.getElementById('new-title').value = 'Sorting yard';"
-                    + " document.getElementById('open-room').requestSubmit()");
-            one.await("document.getElementById('room-title').textContent == 'Sorting yard'"
-                    + " && document.getElementById('status').dataset.state == 'good'");
+            one.await("all follow a leader", () -> allFollow(LOG));
+            cluster()
+                    .kill(waitAtMost(Duration.ofMinutes(2))
+                            .until(() -> leader(LOG), Optional::isPresent)
+                            .orElseThrow());
+            say(one, "after the failover");
+            other.await("document.getElementById('log').textContent.includes('after the failover')");
+
+            open(one, "Sorting yard");
             say(one, "anybody here?");
 
             other.await("document.querySelectorAll('.room .badge').length == 1");
-            other.run("[...document.querySelectorAll('.room')]"
-                    + ".find(room => room.textContent.includes('Sorting yard')).click()");
+            enter(other, "Sorting yard");
             other.await("document.getElementById('log').textContent.includes('anybody here?')");
             other.await("document.getElementById('people').children.length == 2");
+        } finally {
+            cluster().startAll();
+        }
+    }
+
+    private static void open(Browser browser, String title) {
+        browser.run(
+                "document.getElementById('new-title').value = arguments[0];"
+                        + " document.getElementById('open-room').requestSubmit()",
+                title);
+        browser.await(
+                "document.getElementById('room-title').textContent == '" + title + "' && " + HEALTH + " == 'good'");
+    }
+
+    private static void enter(Browser browser, String title) {
+        browser.run(
+                "[...document.querySelectorAll('.room')].find(room => room.textContent.includes(arguments[0])).click()",
+                title);
+    }
+
+    @Tag("thorough")
+    @Test
+    void namesPendingMessagesKeepsDraftsInTheirRoomsAndReportsACutPaste() {
+        String draft = "document.getElementById('text').value";
+        try (Browser browser = join("a", "Aino")) {
+            Object author = browser.run(draft + " = 'pending'; document.getElementById('composer').requestSubmit();"
+                    + " return document.querySelector('#pending .name').textContent");
+            assertEquals("Aino", author);
+
+            browser.press("for the lobby");
+            open(browser, "Drafts");
+            assertEquals("", browser.text(draft));
+            browser.press("12345");
+            enter(browser, "Lobby");
+            assertEquals("for the lobby", browser.text(draft));
+            enter(browser, "Drafts");
+            browser.reload();
+            browser.await(draft + " == '12345' && " + HEALTH + " == 'good'");
+
+            browser.run("document.getElementById('text').focus()");
+            browser.paste("x".repeat(2100));
+            browser.await("document.getElementById('notice').innerText"
+                    + " == 'The pasted text was cut by 105 characters: the limit is 2000.'");
+            assertEquals(2000, browser.number(draft + ".length"));
+            assertEquals(List.of(), browser.errors());
         }
     }
 
@@ -248,7 +299,7 @@ class PagesTest {
     void theClusterPageShowsWhoLeadsAfterALeaderIsKilled() {
         try (Browser chat = join("a", "Aino");
                 Browser browser = Browser.start()) {
-            browser.await("all follow a leader", () -> allFollow(ROOM));
+            browser.await("all follow a leader", () -> allFollow(LOG));
             String leader = openAtAFollower(browser);
             browser.await(HEALTH + " == 'good'");
             browser.await(reportedCommitIndex(leader) + " > 0");
@@ -269,14 +320,14 @@ class PagesTest {
             }
             browser.await("document.getElementById('status-text').textContent.includes('3 of 3')");
             browser.await(HEALTH + " == 'good'");
-            browser.await("heartbeats in an active room (quiescent rooms send none)", () -> {
+            browser.await("heartbeats in an active log (a quiescent one sends none)", () -> {
                 say(chat, "is the heart beating?");
                 return browser.number("document.querySelectorAll('#ring .heartbeat').length") > 0;
             });
             browser.await("document.querySelectorAll('#peers .peer').length == 2");
-            browser.run("[...document.querySelectorAll('#groups .as-link')]" + ".find(link => link.textContent != '"
-                    + ROOM + "').click()");
-            browser.await("document.getElementById('group').value != '" + ROOM + "'"
+            browser.run(
+                    "[...document.querySelectorAll('#groups .as-link')].find(link => link.textContent == 'counter').click()");
+            browser.await("document.getElementById('group').value != '" + LOG + "'"
                     + " && /^[abc] is leader/.test(document.getElementById('status-text').textContent)");
             assertEquals(List.of(), browser.errors());
         }
@@ -292,7 +343,7 @@ class PagesTest {
     private static void awaitLagOfKilledLeader(Browser browser, String killed) {
         long committed = browser.number(reportedCommitIndex(killed));
         browser.await("a lag of only the entries after index " + committed, () -> {
-            long last = statuses(ROOM).stream()
+            long last = statuses(LOG).stream()
                     .mapToLong(status -> status.group().lastLog().index())
                     .max()
                     .orElse(0);
@@ -305,7 +356,7 @@ class PagesTest {
     @Test
     void theThroughputChartIsLabelledWithThePeakOfItsCurve() {
         try (Browser browser = Browser.start()) {
-            browser.openWhenServed(cluster().pages("a") + "/cluster/?group=" + ROOM);
+            browser.openWhenServed(cluster().pages("a") + "/cluster/?group=" + LOG);
 
             // The page retains samples for 200 s, but draws only the last 180 s.
             browser.run("""
@@ -321,19 +372,19 @@ class PagesTest {
     }
 
     /**
-     * Opens the room's cluster page on a follower, waits until it names the leader, and returns the leader. On a busy
+     * Opens the log's cluster page on a follower, waits until it names the leader, and returns the leader. On a busy
      * machine the leader may change meanwhile.
      */
     private static String openAtAFollower(Browser browser) {
         AtomicReference<String> leader = new AtomicReference<>("");
         browser.await("the page of a follower names the leader", () -> {
-            String leads = leader(ROOM).orElse("");
+            String leads = leader(LOG).orElse("");
             if (!leads.isEmpty() && !leads.equals(leader.getAndSet(leads))) {
                 String other = LocalCluster.NODES.stream()
                         .filter(node -> !node.equals(leads))
                         .findFirst()
                         .orElseThrow();
-                browser.openWhenServed(cluster().pages(other) + "/cluster/?group=" + ROOM);
+                browser.openWhenServed(cluster().pages(other) + "/cluster/?group=" + LOG);
             }
             String statusText = browser.text("document.getElementById('status-text').textContent");
             return !leads.isEmpty() && statusText.startsWith(leads + " is leader") && statusText.contains("3 of 3");
@@ -350,14 +401,7 @@ class PagesTest {
         try (Browser aino = join("a", "Aino");
                 Browser lempi = join("b", "Lempi");
                 Browser eino = join("c", "Eino")) {
-            for (Browser browser : List.of(aino, lempi, eino)) {
-                browser.run("const title = [...document.querySelectorAll('.room')].find(room =>"
-                        + " room.textContent.includes('Upper lake')); if (title) title.click(); else {"
-                        + " document.getElementById('new-title').value = 'Upper lake';"
-                        + " document.getElementById('open-room').requestSubmit() }");
-                browser.await("document.getElementById('room-title').textContent == 'Upper lake'"
-                        + " && document.getElementById('status').dataset.state == 'good'");
-            }
+            List.of(aino, lempi, eino).forEach(browser -> open(browser, "Upper lake"));
             talk(aino, "Good morning! The ice is off the upper lake since yesterday.");
             talk(lempi, "I saw it from the bridge: open water all the way to the rapids.");
             talk(lempi, "The boom at the narrows is closed until noon, though.");

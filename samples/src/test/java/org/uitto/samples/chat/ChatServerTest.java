@@ -20,12 +20,11 @@ import java.net.http.HttpResponse;
 import java.net.http.WebSocketHandshakeException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.http.javadsl.server.Directives;
@@ -35,6 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.uitto.entity.transactions.Transactions;
 import org.uitto.samples.Heap;
 import org.uitto.tools.commandline.ActorSystems;
 import org.uitto.tools.server.LoopbackPorts;
@@ -90,6 +90,7 @@ class ChatServerTest {
                                 .around(Directives.pathPrefix("chat", chat::route)))
                 .toCompletableFuture()
                 .join();
+        join("First").close();
     }
 
     @AfterAll
@@ -98,18 +99,7 @@ class ChatServerTest {
     }
 
     private static ChatClient join(String name) {
-        ChatClient client = ChatClient.connect(address, address.url());
-        client.send("{\"t\":\"hello\",\"name\":\"" + name + "\"}");
-        Set<String> seen = new HashSet<>();
-        client.awaitThat("a welcome, and a leader of the lobby", message -> {
-            boolean leads = message.path("room").asText().equals("lobby")
-                    && message.path("leader").asText().equals("a");
-            if (leads || message.path("t").asText().equals("welcome")) {
-                seen.add(message.path("t").asText());
-            }
-            return seen.size() == 2;
-        });
-        return client;
+        return ChatClient.join(address, name);
     }
 
     private static void look(ChatClient client, String session) {
@@ -117,8 +107,8 @@ class ChatServerTest {
     }
 
     private static String post(String session, long number, String text) {
-        return "{\"t\":\"post\",\"room\":\"lobby\",\"session\":\"" + session + "\",\"n\":" + number
-                + ",\"since\":1000000,\"text\":\"" + text + "\"}";
+        return "{\"t\":\"post\",\"room\":\"lobby\",\"session\":\"" + session + "\",\"n\":" + number + ",\"text\":\""
+                + text + "\"}";
     }
 
     @Test
@@ -206,29 +196,81 @@ class ChatServerTest {
 
     @Tag("thorough")
     @Test
-    void rateLimitsAFloodAndServesOthers() {
-        try (ChatClient hostile = join("Flood");
+    void slowsAFloodDownWithoutLosingAMessageAndServesOthers() {
+        try (ChatClient flood = join("Flood");
                 ChatClient other = join("Lempi")) {
-            look(other, "session-of-the-other");
-            long before = Heap.usedBytes();
+            String room = flood.open("Flood");
+            other.look(room, -1);
+            other.await("messages");
+            long start = System.nanoTime();
 
-            for (int i = 1; i <= 10_000; i++) {
-                hostile.send(post("session-of-a-flood", i, "flood " + i));
-            }
-            other.send(post("session-of-the-other", 1, "calm"));
+            IntStream.rangeClosed(1, 70).forEach(i -> flood.post(room, "session-of-a-flood", i, "flood " + i));
+            other.post("lobby", "session-of-the-other", 1, "calm");
             other.await("posted");
 
-            JsonNode refused = hostile.await("refused");
-            assertEquals("too-fast", refused.path("code").asText());
-            assertEquals(500, refused.path("retryMillis").asLong());
-            JsonNode goodbye = hostile.await("goodbye");
-            assertEquals("flood", goodbye.path("code").asText());
-            assertEquals(
-                    "Too many messages: the limit is 5 per second.",
-                    goodbye.path("reason").asText());
+            assertEquals(numbered("flood ", 1, 70), other.texts("flood 70"));
+            assertTrue(System.nanoTime() - start > 2_500_000_000L, "only 40 requests may pass at once");
+        }
+    }
+
+    private static List<String> numbered(String prefix, int first, int last) {
+        return IntStream.rangeClosed(first, last).mapToObj(i -> prefix + i).toList();
+    }
+
+    /** Posts many messages in one commit, so that a live query has no result in between. */
+    private static void postAtOnce(String room, int first, int last) {
+        Transactions.of(system).run(tx -> {
+            IntStream.rangeClosed(first, last)
+                    .forEach(i -> new ChatMessage.Post(room, SESSION, i, "Aino", "m" + i).run(tx));
+            return true;
+        });
+    }
+
+    @Test
+    void sendsTheMessagesBetweenTwoResultsOfItsLiveQuery() {
+        try (ChatClient viewer = join("Aino");
+                ChatClient returning = join("Eino")) {
+            String room = viewer.open("Gaps");
+            viewer.look(room, -1);
+            viewer.await("messages");
+
+            postAtOnce(room, 1, 120);
+            returning.look(room, 7);
+
+            assertEquals(numbered("m", 1, 120), viewer.texts("m120"));
+            assertEquals(numbered("m", 8, 120), returning.texts("m120"));
+        }
+    }
+
+    @Test
+    void listsTheRecentlyActiveRoomsAndOpensAnyOtherByItsTitle() {
+        Transactions.of(system).run(tx -> {
+            IntStream.rangeClosed(1, 300).forEach(i -> tx.put(Room.class, "many-" + i, new Room("Many " + i, 0, i)));
+            return true;
+        });
+        try (ChatClient client = join("Aino")) {
+            client.look("lobby", -1);
+            List<String> listed = client.await("rooms").findValuesAsText("id");
             assertTrue(
-                    Heap.usedBytes() - before < 100_000_000,
-                    "the heap has grown from " + before + " to " + Heap.usedBytes());
+                    listed.containsAll(List.of("lobby", "many-300")) && !listed.contains("many-1"), listed::toString);
+
+            client.post(client.open("MANY 1"), SESSION, 1, "back in the list");
+
+            client.awaitThat(
+                    "the room in the list",
+                    update -> update.findValuesAsText("id").contains("many-1"));
+        }
+    }
+
+    @Test
+    void refusesAnUnknownRoom() {
+        try (ChatClient client = join("Aino")) {
+            for (String room : List.of("nowhere", "", "x".repeat(2000))) {
+                client.look(room, -1);
+                assertEquals(room, client.await("no-room").path("room").asText());
+                client.post(room, SESSION, 1, "hello?");
+                assertFalse(client.await("refused").has("retryMillis"));
+            }
         }
     }
 
@@ -246,6 +288,7 @@ class ChatServerTest {
         try (ChatClient other = join("Lempi");
                 RawWebSocket nonReader = RawWebSocket.connect(address, "/chat/socket")) {
             nonReader.send("{\"t\":\"hello\",\"name\":\"Deaf\"}");
+            nonReader.send("{\"t\":\"look\",\"room\":\"lobby\"}");
 
             // The client requests far more than it reads. The node applies backpressure and finally closes the
             // connection.

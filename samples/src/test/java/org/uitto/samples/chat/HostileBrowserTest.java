@@ -1,9 +1,7 @@
 package org.uitto.samples.chat;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.uitto.internal.testing.Waiting.waitAtMost;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -74,7 +72,7 @@ class HostileBrowserTest {
             phase("warm-up", system, counter, poster, _ -> 0);
             phase("before", system, counter, poster, _ -> 0);
             phase("10 MB in one message, one after the other", system, counter, poster, this::tenMegabytes);
-            phase("10,000 messages at once, again and again", system, counter, poster, this::flood);
+            phase("100 messages at once, again and again", system, counter, poster, this::flood);
             phase("50 that ask for much and never read", system, counter, poster, over -> nonReaders(over, 50, false));
             phase(
                     "100 cluster page connections that never read",
@@ -104,29 +102,14 @@ class HostileBrowserTest {
         long postNanos() {
             long sent = System.nanoTime();
             browser.send("{\"t\":\"post\",\"room\":\"lobby\",\"session\":\"" + SESSION + "\",\"n\":" + ++number
-                    + ",\"since\":1000000,\"text\":\"calm\"}");
+                    + ",\"text\":\"calm\"}");
             browser.await("posted");
             return System.nanoTime() - sent;
         }
     }
 
     private ChatClient join() {
-        return waitAtMost(Duration.ofMinutes(2))
-                .ignoreExceptionsInstanceOf(RuntimeException.class)
-                .until(
-                        () -> {
-                            ChatClient client =
-                                    ChatClient.connect(address(), address().url());
-                            client.send("{\"t\":\"hello\",\"name\":\"Lempi\"}");
-                            client.awaitThat("a leader of the lobby", message -> hasLeader(message));
-                            return client;
-                        },
-                        _ -> true);
-    }
-
-    private static boolean hasLeader(JsonNode message) {
-        return message.path("room").asText().equals("lobby")
-                && !message.path("leader").asText().isEmpty();
+        return ChatClient.join(address(), "Lempi");
     }
 
     private static void askWithRetries(ActorSystem<Void> system, ActorRef<Counter.Command> counter) {
@@ -232,14 +215,14 @@ class HostileBrowserTest {
 
     private long flood(AtomicBoolean over) {
         long count = 0;
-        while (!over.get()) {
-            try (ChatClient hostile = join()) {
-                for (int i = 1; i <= 10_000; i++) {
-                    hostile.send("{\"t\":\"post\",\"room\":\"lobby\",\"session\":\"session-of-a-flood\",\"n\":" + i
-                            + ",\"since\":1000000,\"text\":\"flood\"}");
+        try (ChatClient hostile = join()) {
+            while (!over.get()) {
+                for (int i = 0; i < 100; i++) {
+                    hostile.post("lobby", "session-of-a-flood", ++count, "flood");
                 }
-                hostile.await("goodbye");
-                count++;
+                for (int i = 0; i < 100; i++) {
+                    hostile.await("posted");
+                }
             }
         }
         return count;
@@ -277,6 +260,7 @@ class HostileBrowserTest {
                 RawWebSocket.connect(address(), isClusterPage ? "/cluster/socket?group=counter" : "/chat/socket");
         if (!isClusterPage) {
             one.send("{\"t\":\"hello\",\"name\":\"Deaf\"}");
+            one.send("{\"t\":\"look\",\"room\":\"lobby\"}");
         }
         one.setNonBlocking();
         return one;

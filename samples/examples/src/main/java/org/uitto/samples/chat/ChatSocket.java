@@ -1,447 +1,327 @@
 package org.uitto.samples.chat;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import org.apache.pekko.actor.NoSerializationVerificationNeeded;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
-import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.jspecify.annotations.Nullable;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.ws.Message;
+import org.apache.pekko.http.javadsl.model.ws.TextMessage;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
+import org.apache.pekko.stream.ThrottleMode;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Source;
+import org.uitto.concurrent.internal.StageFailures;
+import org.uitto.entity.transactions.Procedure;
+import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.tools.web.WebSettings;
+import org.uitto.role.GroupStatus;
 
 /**
- * Handles one browser's WebSocket. Its memory is bounded whatever the browser does: it applies backpressure to incoming
- * messages, sends updates only on demand ({@link PendingBrowserUpdates}), and drops a browser that stops reading.
+ * One browser's WebSocket. It handles one request at a time, and follows the viewed room by live queries. Both wait for
+ * a slow browser, so nothing piles up for it.
  */
-final class ChatSocket extends AbstractBehavior<ChatSocket.Input> {
-    /** The messages of this actor. */
-    sealed interface Input extends NoSerializationVerificationNeeded {}
+final class ChatSocket {
+    /** A user and the room that the page shows. */
+    record Viewer(String name, String room) {}
 
-    /** The connection is established; {@code browser} accepts one message now, and one more for each {@link Pulled}. */
-    record Connected(ActorRef<OutboundSocketMessage> browser) implements Input {}
+    private static final int MAX_NAME_LENGTH = 32;
+    private static final int MAX_TITLE_LENGTH = 40;
+    private static final int MAX_TEXT_LENGTH = 2000;
+    private static final int MAX_REQUEST_LENGTH = 16 * 1024;
 
-    /** The inbound stream has started. */
-    record Opened(ActorRef<Ack> ready) implements Input {}
+    /** Up to this length, an oversized request is skipped, so that the browser can be told why it is disconnected. */
+    private static final int MAX_SKIPPED = 64 * 1024 * 1024;
 
-    /**
-     * A message from the browser; the next one follows after an ack to {@code ready}.
-     *
-     * @param text empty if the message was binary or too long
-     */
-    record Received(Optional<String> text, ActorRef<Ack> ready) implements Input {}
+    private static final int REQUESTS_PER_SECOND = 10;
+    private static final int REQUEST_BURST = 40;
+    private static final int LISTED_ROOMS = 200;
+    private static final int BLOCK = 50;
 
-    /** The outbound stream has consumed the last message. */
-    enum Pulled implements Input {
-        INSTANCE
-    }
+    /** A page that has missed more messages than this starts again with the last block. */
+    private static final int CATCH_UP = 500;
 
-    /** The connection was closed, or never established. */
-    enum Closed implements Input {
-        INSTANCE
-    }
-
-    /** The current list of rooms. */
-    record RoomsUpdate(List<ChatRoom> rooms) implements Input {}
-
-    /** A room has changed. */
-    record RoomUpdate(ChatRoom room) implements Input {}
-
-    /** The leader of a room, as far as this node knows. */
-    record LeaderUpdate(String room, Optional<String> leader, long term) implements Input {}
-
-    /** The users present in a room. */
-    record PresenceUpdate(String room, List<String> names) implements Input {}
-
-    /** A second has passed. */
-    enum Tick implements Input {
-        INSTANCE
-    }
-
-    private record PostCompleted(
-            Posting posting,
-            Room.@Nullable Outcome outcome,
-            @Nullable Throwable failure) implements Input {}
-
-    /** Identifies a post in the reply to the browser. */
-    private record Posting(String room, String session, long number) {
-        ObjectNode reply(String type) {
-            return PendingBrowserUpdates.message(type)
-                    .put("room", room)
-                    .put("session", session)
-                    .put("n", number);
-        }
-    }
-
-    private record OpenRoomCompleted(
-            Directory.@Nullable Opening opening, @Nullable Throwable failure) implements Input {}
-
-    /** @param end empty if there was no reply */
-    private record LastSequenceReply(String room, Optional<Room.EndsAt> end) implements Input {}
-
-    /** Acknowledges a message of the inbound stream. */
-    enum Ack implements NoSerializationVerificationNeeded {
-        INSTANCE
-    }
-
-    /** The maximum size of a message from a browser. */
-    static final int MAX_FRAME_BYTES = 16 * 1024;
-
-    private static final int MAX_REPLIES = 32;
-    private static final int MAX_POSTS_IN_FLIGHT = 16;
-    private static final int REFUSAL_BURST = 200;
-    private static final int REFUSALS_PER_SECOND = 20;
-    private static final int POST_BURST = 20;
-    private static final int POSTS_PER_SECOND = 5;
-    private static final int MAX_ROOMS_OPENED = 5;
-    private static final long RETRY_MILLIS = 500;
-    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(12);
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
-    private static final long STALLED_AFTER_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final Duration STALLED_AFTER = Duration.ofSeconds(10);
+    private static final Pattern ROOM = Pattern.compile("[\\w-]{1,64}");
+    private static final Pattern SESSION = Pattern.compile("[\\w-]{16,64}");
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final WebSettings web;
-    private final ActorRef<ChatNode.Input> node;
-    private final ActorRef<Directory.Command> directory;
-    private final TokenBucket posts = new TokenBucket(POST_BURST, POSTS_PER_SECOND, System.nanoTime());
-    private final TokenBucket refusals = new TokenBucket(REFUSAL_BURST, REFUSALS_PER_SECOND, System.nanoTime());
-    private final PendingBrowserUpdates view = new PendingBrowserUpdates();
-    private final ArrayDeque<ActorRef<Ack>> pendingAcks = new ArrayDeque<>();
-    private Optional<ActorRef<OutboundSocketMessage>> browser = Optional.empty();
-    private boolean hasDemand;
-    private boolean isClosing;
-    private long sinceNanos = System.nanoTime();
-    private String name = "";
-    private int postsInFlight;
-    private int openings;
-    private boolean lastSequenceRequested;
+    private final Chat chat;
+    private volatile String name = "";
+    private volatile String room = "";
 
-    private ChatSocket(
-            ActorContext<Input> context,
-            WebSettings web,
-            ActorRef<ChatNode.Input> node,
-            ActorRef<Directory.Command> directory) {
-        super(context);
-        this.web = web;
-        this.node = node;
-        this.directory = directory;
+    /** The page's session in {@link #room}, to mark its own messages. */
+    private volatile String session = "";
+
+    private volatile SharedKillSwitch following = KillSwitches.shared("room");
+
+    ChatSocket(Chat chat) {
+        this.chat = chat;
     }
 
-    /** Creates the actor; one per connection. */
-    static Behavior<Input> create(
-            WebSettings web, ActorRef<ChatNode.Input> node, ActorRef<Directory.Command> directory) {
-        return Behaviors.setup(context -> new ChatSocket(context, web, node, directory));
+    Optional<Viewer> viewer() {
+        return room.isEmpty() ? Optional.empty() : Optional.of(new Viewer(name, room));
     }
 
-    @Override
-    public Receive<Input> createReceive() {
-        return newReceiveBuilder()
-                .onMessage(Connected.class, this::onConnected)
-                .onMessage(Opened.class, this::onOpened)
-                .onMessage(Received.class, this::onReceived)
-                .onMessageEquals(Pulled.INSTANCE, this::onPulled)
-                .onMessageEquals(Closed.INSTANCE, Behaviors::stopped)
-                .onMessage(RoomsUpdate.class, this::onRooms)
-                .onMessage(RoomUpdate.class, this::onRoom)
-                .onMessage(LeaderUpdate.class, this::onLeader)
-                .onMessage(PresenceUpdate.class, this::onPresent)
-                .onMessageEquals(Tick.INSTANCE, this::onTick)
-                .onMessage(PostCompleted.class, this::onPostCompleted)
-                .onMessage(OpenRoomCompleted.class, this::onOpenRoomCompleted)
-                .onMessage(LastSequenceReply.class, this::onLastSequence)
-                .build();
+    Flow<Message, Message, NotUsed> flow() {
+        return Flow.of(Message.class)
+                .mapAsync(1, this::text)
+                .onErrorComplete() // The connection is lost.
+                .throttle(REQUESTS_PER_SECOND, Duration.ofSeconds(1), REQUEST_BURST, ThrottleMode.shaping())
+                .mapAsync(1, this::handle)
+                .watchTermination((unused, closed) -> {
+                    chat.sockets.add(this);
+                    var _ = closed.whenCompleteAsync((_, _) -> close(), chat.system.executionContext());
+                    return unused;
+                })
+                .flatMapMerge(2, replies -> replies) // The followed room, and the reply to one request.
+                .recover(ReplicationException.class, () -> goodbye("unavailable", "This node cannot reach a leader."))
+                .takeWhile(reply -> !reply.path("t").asText().equals("goodbye"), true)
+                .keepAlive(Duration.ofSeconds(1), () -> json("tick")) // Without it, the page moves to another node.
+                .backpressureTimeout(STALLED_AFTER)
+                .map(reply -> TextMessage.create(reply.toString()));
     }
 
-    private Behavior<Input> onConnected(Connected connected) {
-        browser = Optional.of(connected.browser());
-        hasDemand = true;
-        return flush();
+    private void close() {
+        chat.sockets.remove(this);
+        following.shutdown();
     }
 
-    private Behavior<Input> onOpened(Opened opened) {
-        opened.ready().tell(Ack.INSTANCE);
-        return this;
-    }
-
-    private Behavior<Input> onPulled() {
-        hasDemand = true;
-        return flush();
-    }
-
-    /** Sends the next message to the browser, if there is demand. */
-    private Behavior<Input> flush() {
-        if (hasDemand && browser.isPresent()) {
-            Optional<ObjectNode> next = view.next();
-            if (next.isPresent()) {
-                send(browser.get(), new OutboundSocketMessage.Text(next.get().toString()));
-            } else if (isClosing) {
-                browser.get().tell(new OutboundSocketMessage.End());
-            }
+    /** Reads the text of {@code message}; empty if it is binary or too long. */
+    private CompletionStage<Optional<String>> text(Message message) {
+        if (!message.isText()) {
+            return completedFuture(Optional.empty());
         }
-        if (view.replies() < MAX_REPLIES && !isClosing) {
-            pendingAcks.forEach(ready -> ready.tell(Ack.INSTANCE));
-            pendingAcks.clear();
+        AtomicInteger length = new AtomicInteger();
+        return message.asTextMessage()
+                .getStreamedText()
+                .takeWhile(part -> length.addAndGet(part.length()) <= MAX_SKIPPED)
+                .runFold(
+                        new StringBuilder(),
+                        (text, part) -> length.get() <= MAX_REQUEST_LENGTH ? text.append(part) : text,
+                        chat.system)
+                .thenApplyAsync(
+                        text -> Optional.of(text.toString()).filter(_ -> length.get() <= MAX_REQUEST_LENGTH),
+                        chat.system.executionContext());
+    }
+
+    /** Handles a request, and returns what the page gets for it. */
+    private CompletionStage<Source<ObjectNode, ?>> handle(Optional<String> text) {
+        if (text.isEmpty()) {
+            return reply(goodbye("too-large", "A message must be text of at most " + MAX_REQUEST_LENGTH + " bytes."));
         }
-        return this;
-    }
-
-    private void send(ActorRef<OutboundSocketMessage> to, OutboundSocketMessage what) {
-        hasDemand = false;
-        sinceNanos = System.nanoTime();
-        to.tell(what);
-    }
-
-    private Behavior<Input> onTick() {
-        boolean isLate = System.nanoTime() - sinceNanos > STALLED_AFTER_NANOS;
-        if (browser.isEmpty()) {
-            return System.nanoTime() - sinceNanos > CONNECT_TIMEOUT.toNanos() ? Behaviors.stopped() : this;
-        } else if (!hasDemand && isLate) {
-            browser.get()
-                    .tell(new OutboundSocketMessage.Abort("the browser has not read anything for "
-                            + TimeUnit.NANOSECONDS.toSeconds(STALLED_AFTER_NANOS) + " s"));
-            return Behaviors.stopped();
-        }
-        view.tick();
-        requestLastSequence();
-        return flush();
-    }
-
-    private Behavior<Input> onRooms(RoomsUpdate update) {
-        update.rooms().forEach(view::updateRoom);
-        return flush();
-    }
-
-    private Behavior<Input> onRoom(RoomUpdate update) {
-        view.updateRoom(update.room());
-        return flush();
-    }
-
-    private Behavior<Input> onLeader(LeaderUpdate update) {
-        view.updateLeader(update.room(), update.leader(), update.term());
-        return flush();
-    }
-
-    private Behavior<Input> onPresent(PresenceUpdate update) {
-        view.updatePresence(update.room(), update.names());
-        return flush();
-    }
-
-    private Behavior<Input> onReceived(Received received) {
-        pendingAcks.add(received.ready());
-        if (isClosing) {
-            return this;
-        } else if (received.text().isEmpty()) {
-            return closeWithError("too-large", "A message must be text of at most " + MAX_FRAME_BYTES + " bytes.");
-        }
+        JsonNode request;
         try {
-            JsonNode request = JSON.readTree(received.text().get());
-            return request != null && request.isObject() ? onRequest(request) : malformed();
+            request = JSON.readTree(text.get());
         } catch (JsonProcessingException _) {
-            return malformed();
+            request = JSON.missingNode();
         }
-    }
-
-    private Behavior<Input> malformed() {
-        return closeWithError("malformed", "A message must be a JSON object with a known type \"t\".");
-    }
-
-    /** Reports a protocol violation to the browser and closes the connection. */
-    private Behavior<Input> closeWithError(String code, String reason) {
-        view.addReply(PendingBrowserUpdates.message("goodbye").put("code", code).put("reason", reason));
-        isClosing = true;
-        return flush();
-    }
-
-    private Behavior<Input> onRequest(JsonNode request) {
         String type = request.path("t").asText();
-        if (type.equals("hello")) {
-            return onHello(request);
-        } else if (name.isEmpty()) {
-            return malformed();
-        }
-        return switch (type) {
-            case "look" -> onLook(request);
-            case "history" -> onHistory(request);
-            case "post" -> onPost(request);
-            case "open" -> onOpenRoom(request);
-            default -> malformed();
+        return switch (name.isEmpty() && !type.equals("hello") ? "" : type) {
+            case "hello" -> reply(hello(request.path("name").asText().strip()));
+            case "look" -> completedFuture(look(request));
+            case "history" -> room.isEmpty() ? reply(json("no-room")) : completedFuture(history(request));
+            case "post" -> post(request);
+            case "open" -> open(request.path("title").asText().strip());
+            default -> reply(goodbye("malformed", "A message must be a JSON object with a known type \"t\"."));
         };
     }
 
-    private Behavior<Input> onHello(JsonNode request) {
-        String called = request.path("name").asText().strip();
-        Optional<String> problem = ChatText.problem("name", called, Room.MAX_NAME_LENGTH);
+    private ObjectNode hello(String called) {
+        Optional<String> problem = ChatText.problem("name", called, MAX_NAME_LENGTH);
         if (problem.isPresent()) {
-            view.addReply(PendingBrowserUpdates.message("unwelcome").put("reason", problem.get()));
-            return flush();
+            return json("unwelcome").put("reason", problem.get());
         }
         name = called;
-        ObjectNode welcome = PendingBrowserUpdates.message("welcome").put("node", web.node());
+        ObjectNode welcome = json("welcome").put("node", chat.web.node());
         ArrayNode nodes = welcome.putArray("nodes");
-        web.addresses().forEach((id, address) -> nodes.addObject().put("id", id).put("url", address.url()));
-        welcome.putObject("limits").put("text", Room.MAX_TEXT_LENGTH).put("title", Directory.MAX_TITLE_LENGTH);
-        view.addReply(welcome);
-        return flush();
+        chat.web
+                .addresses()
+                .forEach((id, address) -> nodes.addObject().put("id", id).put("url", address.url()));
+        return welcome;
     }
 
-    private Behavior<Input> onLook(JsonNode request) {
-        Optional<ChatRoom> room = view.room(request.path("room").asText());
-        if (room.isEmpty()) {
-            view.addReply(PendingBrowserUpdates.message("no-room")
-                    .put("room", request.path("room").asText()));
-            return flush();
+    /** Follows a room, in place of the one before. */
+    private Source<ObjectNode, ?> look(JsonNode request) {
+        String id = request.path("room").asText();
+        if (!ROOM.matcher(id).matches()) {
+            return Source.single(json("no-room").put("room", id));
         }
-        view.viewRoom(
-                room.get(),
-                request.path("after").asLong(-1),
-                request.path("session").asText());
-        node.tell(new ChatNode.Viewing(getContext().getSelf(), name, room.get().id()));
-        requestLastSequence();
-        return flush();
+        room = id;
+        session = request.path("session").asText();
+        following.shutdown();
+        following = KillSwitches.shared("room");
+        return messages(id, request.path("after").asLong(-1))
+                .merge(rooms())
+                .merge(chat.transactions
+                        .watch(new Presence.In(id))
+                        .map(names -> json("present").put("room", id).putPOJO("names", names)))
+                .merge(Source.tick(Duration.ZERO, Chat.TICK, id).map(this::leader))
+                .via(following.flow());
     }
 
-    /**
-     * Asks the room's group for its last sequence number if the browser has seen more than this node, to find out which
-     * of the two is out of date.
-     */
-    private void requestLastSequence() {
-        Optional<ChatRoom> ahead = view.roomAheadOfNode();
-        if (lastSequenceRequested || ahead.isEmpty()) {
-            return;
-        }
-        lastSequenceRequested = true;
-        String room = ahead.get().id();
-        SameThreadAsk.toSelf(
-                getContext(),
-                Room.EndsAt.class,
-                ahead.get().actor(),
-                COMMAND_TIMEOUT,
-                Room.HowFar::new,
-                (end, _) -> new LastSequenceReply(room, Optional.ofNullable(end)));
+    /** Streams each message after {@code after} once and in order. A live query may skip results, so a gap is read separately. */
+    private Source<ObjectNode, ?> messages(String id, long after) {
+        long[] sentUpTo = {after};
+        return chat.transactions
+                .watch(new ChatMessage.Before(id, Long.MAX_VALUE, BLOCK))
+                .flatMapConcat(latest -> {
+                    if (latest.isEmpty()) {
+                        return Source.single(json("no-room").put("room", id));
+                    }
+                    long sent = sentUpTo[0];
+                    long last = latest.get().lastSequence();
+                    sentUpTo[0] = last;
+                    // A page that is ahead has its messages from another cluster at this address.
+                    if (sent < 0 || sent > last || last - sent > CATCH_UP) {
+                        return Source.single(json(id, latest.get(), 0).put("begins", true));
+                    }
+                    return Source.completionStage(
+                                    last - sent <= BLOCK
+                                            ? completedFuture(latest)
+                                            : chat.transactions.read(
+                                                    new ChatMessage.Before(id, last + 1, (int) (last - sent))))
+                            .map(block -> json(id, block.orElseThrow(), sent));
+                });
     }
 
-    private Behavior<Input> onLastSequence(LastSequenceReply ends) {
-        lastSequenceRequested = false;
-        ends.end().ifPresent(end -> view.endsAt(ends.room(), end.sequence()));
-        return flush();
+    /** Streams the listed rooms, and then those that have changed. */
+    private Source<ObjectNode, ?> rooms() {
+        return chat.transactions
+                .watch(new Room.Active(LISTED_ROOMS))
+                .throttle(1, Duration.ofMillis(250))
+                .statefulMap(
+                        Map::<String, Room>of,
+                        (sent, rooms) -> Pair.create(rooms, changes(sent, rooms)),
+                        _ -> Optional.empty());
     }
 
-    private Behavior<Input> onHistory(JsonNode request) {
-        view.room(request.path("room").asText())
-                .ifPresent(room -> view.addReply(view.history(
-                                room, room.state().before(request.path("before").asLong(), PendingBrowserUpdates.BLOCK))
-                        .put("isHistory", true)));
-        return flush();
+    private static ObjectNode changes(Map<String, Room> sent, Map<String, Room> rooms) {
+        ObjectNode update = json("rooms");
+        ArrayNode list = update.putArray("rooms");
+        rooms.forEach((id, now) -> {
+            if (!now.equals(sent.get(id))) {
+                list.addObject().put("id", id).put("title", now.title()).put("last", now.lastSequence());
+            }
+        });
+        return update;
     }
 
-    private Behavior<Input> onPost(JsonNode request) {
-        Posting posting = new Posting(
+    /** Describes the leader, as far as this node knows it. */
+    private ObjectNode leader(String id) {
+        Optional<GroupStatus> log = chat.log;
+        return json("leader")
+                .put("room", id)
+                .put(
+                        "leader",
+                        log.flatMap(GroupStatus::leader).map(NodeId::value).orElse(null))
+                .put("term", log.map(GroupStatus::term).orElse(0L));
+    }
+
+    private Source<ObjectNode, ?> history(JsonNode request) {
+        String id = room;
+        long before = Math.max(1, request.path("before").asLong());
+        return Source.lazyCompletionStage(() -> chat.transactions.read(new ChatMessage.Before(id, before, BLOCK)))
+                .mapConcat(block -> block.stream().toList())
+                .map(block -> json(id, block, 0).put("isHistory", true));
+    }
+
+    private CompletionStage<Source<ObjectNode, ?>> post(JsonNode request) {
+        var post = new ChatMessage.Post(
                 request.path("room").asText(),
                 request.path("session").asText(),
-                request.path("n").asLong());
-        String text = request.path("text").asText();
-        Optional<ChatRoom> room = view.room(posting.room());
-        if (room.isEmpty()) {
-            return refused(posting, "no-room", "This node does not know the room yet.", true);
-        }
-        Optional<String> problem = Room.problem(posting.session(), posting.number(), text);
+                request.path("n").asLong(),
+                name,
+                request.path("text").asText());
+        Function<String, ObjectNode> reply = type -> json(type)
+                .put("room", post.room())
+                .put("session", post.session())
+                .put("n", post.number());
+        Function<String, ObjectNode> refusal = reason -> reply.apply("refused").put("reason", reason);
+        Optional<String> problem = ROOM.matcher(post.room()).matches()
+                        && SESSION.matcher(post.session()).matches()
+                        && post.number() > 0
+                ? ChatText.problem("message", post.text(), MAX_TEXT_LENGTH)
+                : Optional.of("A post needs a room, a session of 16 to 64 letters or digits, and a positive number.");
         if (problem.isPresent()) {
-            return refused(posting, "invalid", problem.get(), false);
-        } else if (postsInFlight >= MAX_POSTS_IN_FLIGHT || !posts.take(System.nanoTime())) {
-            if (!refusals.take(System.nanoTime())) {
-                return closeWithError("flood", "Too many messages: the limit is " + POSTS_PER_SECOND + " per second.");
-            }
-            return refused(
-                    posting, "too-fast", "Messages beyond " + POSTS_PER_SECOND + " per second are delayed.", true);
+            return reply(refusal.apply(problem.get()).put("code", "invalid"));
+        } else if (post.room().equals(room)) {
+            session = post.session();
         }
-        postsInFlight++;
-        view.setSession(posting.room(), posting.session());
-        long since = request.path("since").asLong();
-        SameThreadAsk.toSelf(
-                getContext(),
-                Room.Outcome.class,
-                room.get().actor(),
-                COMMAND_TIMEOUT,
-                replyTo -> new Room.Post(posting.session(), posting.number(), since, name, text, replyTo),
-                (outcome, failure) -> new PostCompleted(posting, outcome, failure));
-        return flush();
+        return call(
+                post,
+                result -> result.map(last -> last >= post.number()
+                                ? reply.apply("posted")
+                                : reply.apply("out-of-turn").put("expected", last + 1))
+                        .orElseGet(() -> refusal.apply("The room does not exist.")),
+                reason -> refusal.apply(reason).put("retryMillis", 500)); // Safe whatever the outcome was.
     }
 
-    private Behavior<Input> refused(Posting posting, String code, String reason, boolean again) {
-        ObjectNode reply = posting.reply("refused").put("code", code).put("reason", reason);
-        view.addReply(again ? reply.put("retryMillis", RETRY_MILLIS) : reply);
-        return flush();
+    private CompletionStage<Source<ObjectNode, ?>> open(String title) {
+        Function<String, ObjectNode> refusal = reason -> json("not-opened").put("reason", reason);
+        return ChatText.problem("title", title, MAX_TITLE_LENGTH)
+                .map(problem -> reply(refusal.apply(problem)))
+                .orElseGet(() -> call(
+                        new Room.Open(UUID.randomUUID().toString(), title),
+                        id -> json("opened").put("room", id).put("title", title),
+                        refusal));
     }
 
-    private Behavior<Input> onPostCompleted(PostCompleted completed) {
-        postsInFlight--;
-        Room.Outcome outcome = completed.outcome();
-        if (outcome == null) {
-            return onFailed(completed.posting(), completed.failure());
-        } else if (outcome.verdict() == Room.Verdict.FORGOTTEN) {
-            String reason = "The session has expired, so it is unknown whether this message was posted.";
-            return refused(completed.posting(), "forgotten", reason, false);
-        }
-        view.addReply(
-                outcome.verdict() == Room.Verdict.POSTED
-                        ? completed.posting().reply("posted")
-                        : completed.posting().reply("out-of-turn").put("expected", outcome.expected()));
-        return flush();
+    private <R> CompletionStage<Source<ObjectNode, ?>> call(
+            Procedure<R> procedure, Function<R, ObjectNode> onResult, Function<String, ObjectNode> onFailure) {
+        return chat.transactions
+                .call(procedure)
+                .handleAsync(
+                        (result, failure) -> Source.single(
+                                failure == null ? onResult.apply(result) : onFailure.apply(reasonOf(failure))),
+                        chat.system.executionContext());
     }
 
-    /** A retry is safe whatever the outcome was, because the room deduplicates by message number. */
-    private Behavior<Input> onFailed(Posting posting, @Nullable Throwable failure) {
-        if (failure instanceof ReplicationException.Rejected rejected) {
-            return refused(posting, "invalid", String.valueOf(rejected.getMessage()), false);
-        }
-        String code = failure instanceof ReplicationException.Overloaded ? "overloaded" : "no-answer";
-        return refused(posting, code, "The room has no leader at the moment.", true);
+    private static String reasonOf(Throwable failure) {
+        return StageFailures.causeOf(failure) instanceof ReplicationException.MemoryLimitReached
+                ? "The nodes have no memory left."
+                : "The chat is not available at the moment.";
     }
 
-    private Behavior<Input> onOpenRoom(JsonNode request) {
-        String title = request.path("title").asText().strip();
-        Optional<String> problem = ++openings > MAX_ROOMS_OPENED
-                ? Optional.of("This connection has reached its limit of new rooms.")
-                : ChatText.problem("title", title, Directory.MAX_TITLE_LENGTH);
-        if (problem.isPresent()) {
-            view.addReply(PendingBrowserUpdates.message("not-opened").put("reason", problem.get()));
-            return flush();
-        }
-        SameThreadAsk.toSelf(
-                getContext(),
-                Directory.Opening.class,
-                directory,
-                COMMAND_TIMEOUT,
-                replyTo -> new Directory.OpenRoom(title, replyTo),
-                OpenRoomCompleted::new);
-        return flush();
+    /** Describes the messages of {@code block} that follow the sequence number {@code after}. */
+    private ObjectNode json(String id, ChatMessage.Block block, long after) {
+        ObjectNode json =
+                json("messages").put("room", id).put("title", block.title()).put("older", block.hasOlder());
+        ArrayNode list = json.putArray("list");
+        block.messages().stream()
+                .filter(message -> message.sequence() > after)
+                .forEach(message -> list.addObject()
+                        .put("seq", message.sequence())
+                        .put("at", message.atMillis())
+                        .put("who", message.author())
+                        .put("text", message.text())
+                        .put("mine", message.session().equals(session) ? message.number() : 0));
+        return json;
     }
 
-    private Behavior<Input> onOpenRoomCompleted(OpenRoomCompleted ended) {
-        Directory.Opening opening = ended.opening();
-        if (opening == null) {
-            view.addReply(PendingBrowserUpdates.message("not-opened")
-                    .put("reason", "The list of rooms has no leader at the moment. Try again."));
-        } else if (opening.room().isEmpty()) {
-            view.addReply(PendingBrowserUpdates.message("not-opened")
-                    .put("reason", "There are " + Directory.MAX_ROOMS + " rooms, and no more can be opened."));
-        } else {
-            Directory.RoomOpened room = opening.room().get();
-            view.addReply(PendingBrowserUpdates.message("opened")
-                    .put("room", room.room())
-                    .put("title", room.title()));
-        }
-        return flush();
+    private static ObjectNode json(String type) {
+        return JSON.createObjectNode().put("t", type);
+    }
+
+    /** Creates the last message of the connection. */
+    private static ObjectNode goodbye(String code, String reason) {
+        return json("goodbye").put("code", code).put("reason", reason);
+    }
+
+    private static CompletionStage<Source<ObjectNode, ?>> reply(ObjectNode json) {
+        return completedFuture(Source.single(json));
     }
 }

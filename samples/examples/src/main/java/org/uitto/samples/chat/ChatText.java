@@ -17,11 +17,4 @@ final class ChatText {
         }
         return Optional.empty();
     }
-
-    /** @throws IllegalArgumentException if {@link #problem} finds one */
-    static void check(String what, String text, int maxLength) {
-        problem(what, text, maxLength).ifPresent(problem -> {
-            throw new IllegalArgumentException(problem);
-        });
-    }
 }

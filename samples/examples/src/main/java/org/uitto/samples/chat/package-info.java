@@ -1,4 +1,4 @@
-/** Chat rooms as replicated actors, with a web page. */
+/** Chat rooms as tables, which a web page follows by live queries. */
 @NullMarked
 package org.uitto.samples.chat;
 

@@ -23,7 +23,7 @@ import org.uitto.tools.server.LoopbackPorts;
 
 /**
  * A cluster of node processes on free ports of this machine, with the settings of {@code config/cluster.conf} and fresh
- * data in a temporary directory. Each entity type has groups of its own, unless the options have {@link #SHARED_LOG}. The processes and the directory are removed by {@link #close}, or when this process
+ * data in a temporary directory. Each entity type has groups of its own, unless the nodes run the chat or the options have {@link #SHARED_LOG}. The processes and the directory are removed by {@link #close}, or when this process
  * exits. Thread-safe.
  */
 public final class LocalCluster implements AutoCloseable {
@@ -161,7 +161,7 @@ public final class LocalCluster implements AutoCloseable {
                     uitto.members = null
                     uitto.members { %s }
                     uitto.contact-points = [%s]
-                    uitto.entities.shared-log = none
+                    uitto.entities.shared-log = %s
                     uitto.journal { directory = "%s", segment-size = 16 MiB }
                     uitto.snapshot-store.directory = "%s"
                     uitto-web.addresses = null
@@ -180,6 +180,7 @@ public final class LocalCluster implements AutoCloseable {
                             node,
                             isFirst ? assignments(first) : "",
                             isFirst ? "" : points,
+                            actors.contains(SampleActor.CHAT) ? "main" : "none",
                             journalOf(node),
                             dataOf(node).resolve("snapshots"),
                             assignments(pages),

@@ -12,6 +12,7 @@ import org.uitto.laboratory.workload.LargeStore;
 import org.uitto.laboratory.workload.TextEntity;
 import org.uitto.laboratory.workload.UserRecord;
 import org.uitto.samples.accounts.Account;
+import org.uitto.samples.chat.Chat;
 import org.uitto.samples.counter.Counter;
 import org.uitto.samples.kv.KeyedStore;
 
@@ -36,7 +37,7 @@ public enum SampleActor {
     /** The Redis server. */
     REDIS("redis"),
     /** Chat rooms, with a web page. */
-    CHAT("chat-rooms"),
+    CHAT(Chat.GROUP),
     /** A key-value store of strings, with one entity for each key. */
     KV_ENTITIES(KeyEntities.TYPE.group()),
     /** Entities whose requests take a chosen CPU time. */

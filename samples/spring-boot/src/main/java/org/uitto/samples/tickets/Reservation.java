@@ -52,7 +52,8 @@ record Reservation(String show, String customer, int seats, Instant until, boole
                 held.release(tx, id);
                 tx.write(
                         tx.entityRefFor(Show.KEY, held.show),
-                        (ActorRef<StatusReply<Show.State>> replyTo) -> new Show.Book(held.customer, held.seats, replyTo));
+                        (ActorRef<StatusReply<Show.State>> replyTo) ->
+                                new Show.Book(held.customer, held.seats, replyTo));
                 tx.put(Reservation.class, id, new Reservation(held.show, held.customer, held.seats, held.until, true));
             });
             return found.isPresent();

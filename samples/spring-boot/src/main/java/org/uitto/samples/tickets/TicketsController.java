@@ -48,13 +48,17 @@ class TicketsController {
         public Offers run(Transaction tx) {
             var page = tx.page(tx.query(Show.ON_SALE).prefix(city), 50, cursor);
             List<Offer> offers = page.rows().stream()
-                    .map(row -> new Offer(row.entityId(), row.value().free(), row.value().priceCents()))
+                    .map(row -> new Offer(
+                            row.entityId(), row.value().free(), row.value().priceCents()))
                     .toList();
             return new Offers(offers, page.next());
         }
     }
 
-    TicketsController(ClusterSharding sharding, Transactions transactions, @Value("${tickets.reservation-time}") Duration reservationTime) {
+    TicketsController(
+            ClusterSharding sharding,
+            Transactions transactions,
+            @Value("${tickets.reservation-time}") Duration reservationTime) {
         this.sharding = sharding;
         this.transactions = transactions;
         this.reservationTime = reservationTime;

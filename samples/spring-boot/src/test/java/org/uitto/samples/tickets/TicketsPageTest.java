@@ -67,7 +67,11 @@ class TicketsPageTest {
                         .addArguments("--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage"));
         try {
             Node leader = leader();
-            int port = nodes.values().stream().filter(node -> !node.equals(leader)).findFirst().orElseThrow().port();
+            int port = nodes.values().stream()
+                    .filter(node -> !node.equals(leader))
+                    .findFirst()
+                    .orElseThrow()
+                    .port();
             page.get("http://127.0.0.1:" + port + "/");
             awaitText(page, "status", "No show has free seats here.");
             request(port, "PUT", "/shows/jazz?city=Oulu&seats=10&priceCents=1250", "none");
@@ -106,21 +110,22 @@ class TicketsPageTest {
     }
 
     private static void awaitText(ChromeDriver page, String id, String text) {
-        await().untilAsserted(() -> assertThat(page.findElement(By.id(id)).getText()).contains(text));
+        await().untilAsserted(
+                        () -> assertThat(page.findElement(By.id(id)).getText()).contains(text));
     }
 
     private Node leader() {
         String metric = "/actuator/metrics/uitto.group.role?tag=group:shared-main";
         return await().until(
-                () -> {
-                    for (Node node : nodes.values()) {
-                        if (get(node.port(), metric).contains("\"value\":6.0")) {
-                            return node;
-                        }
-                    }
-                    return null;
-                },
-                Objects::nonNull);
+                        () -> {
+                            for (Node node : nodes.values()) {
+                                if (get(node.port(), metric).contains("\"value\":6.0")) {
+                                    return node;
+                                }
+                            }
+                            return null;
+                        },
+                        Objects::nonNull);
     }
 
     private void start(String id) throws IOException {

@@ -5,9 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.slf4j.LoggerFactory;
 import org.uitto.log.Lineage;
-import org.uitto.replicated.internal.compatibility.OlderPeers;
 import org.uitto.replicated.internal.protocol.ProxyInput;
 import org.uitto.replicated.internal.protocol.ProxyInput.LeaderInfo;
 
@@ -30,7 +28,6 @@ final class LeaderNotifier {
     private final Set<ActorRef<ProxyInput>> awaitingLineage = new LinkedHashSet<>();
 
     private boolean isUpgraded;
-    private boolean hasRefused;
 
     /** Subscribes {@code proxy} to the next leader change. */
     void add(ActorRef<ProxyInput> proxy) {
@@ -64,24 +61,9 @@ final class LeaderNotifier {
 
     /** Sends {@code info} to {@code proxy}, and remembers the proxy if it names a leader but no lineage yet. */
     void send(ActorRef<ProxyInput> proxy, LeaderInfo info) {
-        if (proxy.path().address().hasGlobalScope() && !OlderPeers.isCurrent(proxy)) {
-            refuse(proxy);
-            return;
-        }
         proxy.tell(info);
         if (info.contact().isPresent() && info.lineage().equals(Optional.of(Lineage.UNKNOWN))) {
             add(proxy, awaitingLineage, MAX_PROXIES);
-        }
-    }
-
-    /** Such a proxy cannot read a reason, and sends no command without a leader. */
-    private void refuse(ActorRef<ProxyInput> proxy) {
-        if (!hasRefused) {
-            hasRefused = true;
-            LoggerFactory.getLogger(LeaderNotifier.class)
-                    .warn(
-                            "Refusing the client {}, because its Uitto version is not supported. Update it; see docs/operate/upgrade.md.",
-                            proxy.path());
         }
     }
 

@@ -8,7 +8,7 @@ import java.util.List;
  * @param isChecking whether the check that follows a start is still running
  * @param unreadableCount the entities, stashed commands and durable messages whose stored data this release cannot read or apply. Data
  *     that has halted the replica counts as one
- * @param skipsData whether the replica serves nothing, because this release refuses an event or the state of a single actor. On a node of
+ * @param skipsData whether the replica serves nothing, because this release refuses the data of a single actor, or its snapshot lacks a field. On a node of
  *     Uitto 0.8, also whether it skips a field
  * @param incompatibilities the causes with their remedies; at most {@value #MAX_NAMED}. The node's log has all
  */

@@ -449,12 +449,12 @@ final class Rollouts {
                         .noneMatch(group -> reason.contains(group + ":"));
     }
 
+    /** Returns whether a replica serves nothing, because its snapshot lacks a removed field. */
     private boolean isRefused() {
         return cluster.invariants().layout().groups(Cart.KEY).stream()
                 .flatMap(group -> cluster.nodes().stream()
                         .flatMap(node -> commands.status(node, cluster.raftGroupOf(group.name())).stream()))
-                .flatMap(status -> status.group().trouble().stream())
-                .anyMatch(error -> error.contains("can no longer be rolled back"));
+                .anyMatch(status -> status.release().skipsData());
     }
 
     private SimulatedSystem systemOf(Set<Edit> release) {

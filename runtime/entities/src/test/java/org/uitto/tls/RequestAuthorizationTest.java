@@ -52,7 +52,7 @@ class RequestAuthorizationTest {
 
     /** {@code GetReport} can also cause a restore point, as part of an erasure. Its reply has no data of the backup. */
     private static final String ANY_CERTIFICATE = """
-        BackupStatusMessage.GetReport
+        BackupStatusMessage.GetReport CallScheduler.FindCalls
         EntityCommand.Count EntityCommand.Delete EntityCommand.Erase EntityCommand.ForgetImport EntityCommand.GetGroups
         EntityCommand.Import EntityCommand.ListIds
         GetClusterName GroupDirectory.ListGroups ListStoredGroups TypePlaces.Get
@@ -74,7 +74,7 @@ class RequestAuthorizationTest {
         SplitCommand.CountSlices SplitCommand.EraseMoved SplitCommand.GetLayout SplitCommand.GetSlices
         SplitCommand.ListSlices SplitCommand.MoveSlices SplitCommand.ReleaseSlices SplitCommand.UpdateSplit
             UniqueCommand.GetEnforcement UniqueCommand.Lookup
-            ViewRequest
+            ViewRequest WatchMessage.AnnounceCommits WatchMessage.Caller WatchMessage.Check
         """;
 
     private static final ActorTestKit KIT = ActorTestKit.create();

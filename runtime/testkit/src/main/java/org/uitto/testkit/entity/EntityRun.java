@@ -142,14 +142,14 @@ public final class EntityRun {
         List<R> results = new ArrayList<>();
         Source<R, NotUsed> source = transactions().watch(procedure);
         CompletableFuture<Boolean> started = new CompletableFuture<>();
-        var _ = retry(() -> source.runForeach(
+        var _ = retry(() -> CompletionStageConverter.direct(source.runForeach(
                         result -> {
                             if (results.isEmpty() || !Objects.deepEquals(result, results.getLast())) {
                                 results.add(result);
                             }
                             started.complete(true);
                         },
-                        cluster.system().system()))
+                        cluster.system().system())))
                 .whenComplete((_, failure) -> {
                     if (failure != null && !started.completeExceptionally(StageFailures.causeOf(failure))) {
                         world.fail(StageFailures.causeOf(failure));

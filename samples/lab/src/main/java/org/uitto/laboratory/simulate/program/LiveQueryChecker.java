@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
-import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.concurrent.internal.CompletionStageConverter;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.ViewQuery;
 import org.uitto.entity.transactions.Procedure;
 import org.uitto.entity.transactions.Transaction;
@@ -76,9 +76,9 @@ final class LiveQueryChecker {
 
         void start() {
             var _ = CompletionStageConverter.direct(transactionsOf(process)
-                    .watch(query)
-                    .via(cancellation.flow())
-                    .runForeach(results::add, process.system()))
+                            .watch(query)
+                            .via(cancellation.flow())
+                            .runForeach(results::add, process.system()))
                     .whenComplete((_, failure) -> {
                         hasEnded = true;
                         if (failure != null && process.isAlive()) {

@@ -29,6 +29,8 @@ object Orchard {
       @References(to = classOf[Plot], onDelete = CLEAR) formerPlotId: Option[Long],
       @References(to = classOf[Tree], onDelete = CLEAR) pollinatorIds: Set[String])
 
+  @Table final case class Fence(@References(to = classOf[Plot]) plotId: Option[Char])
+
   object Tree {
     val ByPollinatorCount: View[Tree, Done] =
       View[Tree, Done](Tables.keyOf[Tree], "pollinators", 1)((_, tree) => Some(View.row(Key(tree.pollinatorIds.size))))
@@ -49,7 +51,7 @@ class ScalaTablesTest {
   def caseClassesAreTables(@TempDir folder: Path): Unit = {
     val system = ActorSystem[Any](Behaviors.empty, "orchard", OneNode.settings(folder, PortAllocator.next()))
     try {
-      Tables.init(system, classOf[Plot], classOf[Tree])
+      Tables.init(system, classOf[Plot], classOf[Tree], classOf[Fence])
       val trees = Tables.records[Tree](system).blocking()
       Transactions(system).run { tx =>
         tx.create(Tables.keyOf[Plot], "1", Plot("North"))
@@ -59,6 +61,7 @@ class ScalaTablesTest {
         true
       }
       assertThrows(classOf[ReplicationException.BrokenReference], () => trees.put("c", Tree(Pear, 2, Some(3), Set.empty)))
+      assertThrows(classOf[ReplicationException.Rejected], () => Tables.records[Fence](system).blocking().put("a", Fence(Some('2'))))
       assertEquals(1, trees.listBy(Tables.field[Tree]("formerPlotId"), Some(1L)).size)
 
       assertTrue(Tables.records[Plot](system).blocking().delete("1"))

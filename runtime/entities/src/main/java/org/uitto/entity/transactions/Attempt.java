@@ -415,6 +415,11 @@ final class Attempt implements Transaction, TableCatalog.Provider {
 
     /** Returns the present values of the records that a query has selected, and of those that this attempt has written. They must not be changed. */
     Map<String, Object> withWritten(EntityTypeKey<?> type, Set<String> selected) {
+        for (String id : selected) {
+            if (commanded.contains(new Id(type, id))) {
+                throw afterWrite("cascade a deletion", new Id(type, id));
+            }
+        }
         Map<String, Object> found = new LinkedHashMap<>(recordsOf(type, List.copyOf(selected)));
         for (TransactionStep step : writes.steps) {
             if (step.type().equals(type) && step.command() instanceof ShardingEnvelope<?> write) {

@@ -158,6 +158,11 @@ public interface Transaction extends Writes {
         return stream(Tables.keyOf(table), query);
     }
 
+    /** Like {@link #page(EntityTypeKey, ViewQuery, int, Optional)}, for a table. */
+    default <T> ViewPage<T> page(Class<T> table, ViewQuery<?> query, int limit, Optional<String> cursor) {
+        return page(Tables.keyOf(table), query, limit, cursor);
+    }
+
     /** Like {@link #update(EntityTypeKey, String, UnaryOperator)}, for a table. */
     default <T> Optional<T> update(Class<T> table, String id, UnaryOperator<T> change) {
         return update(Tables.keyOf(table), id, change);

@@ -10,6 +10,7 @@ import static org.uitto.entity.records.TableCluster.TIMEOUT;
 
 import java.time.Duration;
 import java.time.LocalDate;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,6 +78,14 @@ class TablesTest {
 
             @References(to = Folder.class) Optional<String> linkId) {}
 
+    @Table
+    @SuppressWarnings("UnicodeInCode") // The name of a view allows only ASCII.
+    record Memo(
+            @Indexed(then = "päivä") int rank,
+            LocalDate päivä,
+            @References(to = Folder.class, onDelete = CLEAR) Optional<String> folderId,
+            String text) {}
+
     private static TableCluster clinic(boolean isOnDisk) {
         TableCluster cluster = new TableCluster(1, 1, TableCluster.store(isOnDisk), Release.of(Petclinic.tables()));
         cluster.join(cluster.records(Owner.class).create("anna", ANNA));
@@ -106,6 +115,7 @@ class TablesTest {
         assertTrue(message.contains(text), message);
     }
 
+    @Tag("thorough")
     @Test
     void annotationsDeclareIndexesAndUniqueKeys() {
         EntityTestKit.ofTables(Item.class).seeds(1, 1).check(run -> {
@@ -266,6 +276,7 @@ class TablesTest {
                         .values()));
     }
 
+    @Tag("thorough")
     @Test
     void deleteCascadesAndClearsInOneTransaction() {
         TableCluster cluster = clinic(false);
@@ -353,6 +364,55 @@ class TablesTest {
         cluster.join(folders.put("r0", new Folder(Optional.empty(), Optional.empty())));
         assertTrue(cluster.join(folders.deleteInBatches("r0")));
         assertEquals(0, count(cluster, Folder.class));
+    }
+
+    @Tag("thorough")
+    @Test
+    void anIndexedFieldMayHaveAnyName() {
+        TableCluster cluster = new TableCluster(1, 1, "", Release.of(Folder.class, Memo.class));
+        cluster.join(cluster.records(Memo.class).create("a", new Memo(1, DAY, Optional.empty(), "")));
+        var query = cluster.records(Memo.class).query(Memo::rank);
+
+        assertEquals("by.rank.p_iv_-" + HexFormat.of().toHexDigits("by.rank.päivä".hashCode()), query.view().name());
+        assertEquals(
+                "a",
+                cluster.transactions()
+                        .run(tx -> tx.page(Memo.class, query.prefix(1, DAY), 5, Optional.empty()))
+                        .rows()
+                        .getFirst()
+                        .entityId());
+    }
+
+    @Tag("thorough")
+    @Test
+    void batchesClearRecordsThatTogetherExceedALogEntry() {
+        TableCluster cluster = new TableCluster(1, 1, "", Release.of(Folder.class, Memo.class));
+        Records<Memo> memos = cluster.records(Memo.class);
+        cluster.join(cluster.records(Folder.class).create("old", new Folder(Optional.empty(), Optional.empty())));
+        for (int i = 0; i < 10; i++) {
+            cluster.join(memos.create("m" + i, new Memo(i, DAY, Optional.of("old"), "x".repeat(1 << 20))));
+        }
+
+        cluster.fails(RuntimeException.class, "Records.deleteInBatches", cluster.records(Folder.class).delete("old"));
+        assertTrue(cluster.join(cluster.records(Folder.class).deleteInBatches("old")));
+        assertEquals(10, cluster.join(memos.query(Memo::folderId).prefix((Object) null).count(TIMEOUT)));
+    }
+
+    @Tag("thorough")
+    @Test
+    void aCascadeDoesNotOverwriteACommandToAChild() {
+        TableCluster cluster = clinic(false);
+        cluster.join(cluster.records(Owner.class).create("bert", BERT));
+        Pet sold = new Pet("Leo", 1, "bert");
+
+        assertThrows(IllegalStateException.class, () -> cluster.transactions().run(tx -> {
+            tx.tell(
+                    tx.entityRefFor(Tables.keyOf(Pet.class), "leo"),
+                    new RecordCommand.Replace<>(
+                            RecordCommand.Replace.ANY_VERSION, Optional.empty(), sold, cluster.client().ignoreRef()));
+            return tx.delete(Owner.class, "anna");
+        }));
+        assertEquals(1, count(cluster, Pet.class));
     }
 
     @Tag("thorough")

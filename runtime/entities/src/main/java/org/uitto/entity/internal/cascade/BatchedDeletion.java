@@ -51,6 +51,9 @@ final class BatchedDeletion {
     private DeletionPlan plan;
     private int restartCount;
 
+    /** Halved after each rejection, because large records can exceed the size or the time of a transaction. */
+    private int maxWrites = DeleteBatch.MAX_STEPS;
+
     BatchedDeletion(
             ActorSystem<?> system,
             Transactions transactions,
@@ -159,7 +162,7 @@ final class BatchedDeletion {
         }
         then(
                 transactions.call(new DeleteBatch(
-                        List.copyOf(batch.records), List.copyOf(batch.groups.subList(0, Math.max(1, count))))),
+                        List.copyOf(batch.records), List.copyOf(batch.groups.subList(0, Math.max(1, count))), maxWrites)),
                 done -> {
                     if (done == DeleteBatch.OUTDATED) {
                         restart(new ReplicationException.Conflict("The deletion of " + plan.root.type.name() + " \""
@@ -173,6 +176,9 @@ final class BatchedDeletion {
                 failure -> {
                     if (failure instanceof ReplicationException.BrokenReference) {
                         restart(failure);
+                    } else if (failure.getClass() == ReplicationException.Rejected.class && maxWrites > 1) {
+                        maxWrites /= 2;
+                        send(groups);
                     } else {
                         result.completeExceptionally(failure);
                     }

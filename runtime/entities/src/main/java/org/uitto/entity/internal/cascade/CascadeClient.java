@@ -9,9 +9,11 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.table.Deletions;
 import org.uitto.entity.transactions.Transactions;
+import org.uitto.replicated.ReplicationException;
 
 /** Sends the deletions of one actor system as procedures. Thread-safe. */
 public final class CascadeClient implements Deletions, Extension {
@@ -47,7 +49,16 @@ public final class CascadeClient implements Deletions, Extension {
         return key.map(own ->
                         plain.withIdempotencyKey(type.persistenceIdOf(id), own, "delete " + fingerprint.orElse("")))
                 .orElse(plain)
-                .call(new DeleteRecord(type.name(), id));
+                .call(new DeleteRecord(type.name(), id))
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withRemedy(StageFailures.causeOf(failure))));
+    }
+
+    /** The leader does not know that an entry which exceeds its size is a cascade. */
+    private static Throwable withRemedy(Throwable failure) {
+        return failure.getClass() == ReplicationException.Rejected.class
+                ? new ReplicationException.Rejected(
+                        failure.getMessage() + " (for a cascade that is too large, use Records.deleteInBatches)")
+                : failure;
     }
 
     @Override

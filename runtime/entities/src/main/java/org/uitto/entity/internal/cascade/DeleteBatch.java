@@ -21,8 +21,9 @@ import org.uitto.entity.transactions.Writes;
  * the first has too many children outside of the plan, it removes some of these instead. A repeat is harmless.
  *
  * @param groups each has positions in {@code records}
+ * @param maxWrites about how many records it changes, apart from the first group
  */
-public record DeleteBatch(List<Planned> records, List<List<Integer>> groups) implements Procedure<Integer> {
+public record DeleteBatch(List<Planned> records, List<List<Integer>> groups, int maxWrites) implements Procedure<Integer> {
     /** The result if a record has got another parent since the plan was made. Nothing is deleted then. */
     static final int OUTDATED = -1;
 
@@ -55,7 +56,7 @@ public record DeleteBatch(List<Planned> records, List<List<Integer>> groups) imp
         TableCatalog catalog = ((TableCatalog.Provider) tx).catalog();
         Set<Integer> confirmed = new HashSet<>();
         List<Planned> due = new ArrayList<>();
-        int room = MAX_STEPS;
+        int room = maxWrites + groups.getFirst().size();
         int groupCount = 0;
         for (List<Integer> group : groups) {
             List<Planned> members = new ArrayList<>();

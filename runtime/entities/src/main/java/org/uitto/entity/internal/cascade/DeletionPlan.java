@@ -1,8 +1,6 @@
 package org.uitto.entity.internal.cascade;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +8,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.References.OnDelete;
+import org.uitto.entity.internal.table.DependencyOrder;
 import org.uitto.entity.internal.table.Reference;
 import org.uitto.entity.internal.table.TableCatalog;
 import org.uitto.replicated.internal.machine.RejectionException;
@@ -30,11 +29,6 @@ final class DeletionPlan {
 
         /** The records that refer to it, and so must not be deleted after it. */
         private final List<Node> children = new ArrayList<>(0);
-
-        // For Tarjan's algorithm. The number is 0 before its visit, and the highest one once it is in a group.
-        private int number;
-        private int lowest;
-        private int nextChild;
 
         private Node(EntityTypeKey<?> type, String id, @Nullable Reference cause, @Nullable Node parent) {
             this.type = type;
@@ -98,42 +92,6 @@ final class DeletionPlan {
             }
             each.parent.children.add(child);
         }
-        return stronglyConnectedComponents();
-    }
-
-    /** Tarjan's algorithm, without recursion, because a chain of records can have any length. */
-    private List<List<Node>> stronglyConnectedComponents() {
-        List<List<Node>> groups = new ArrayList<>();
-        Deque<Node> path = new ArrayDeque<>(List.of(root));
-        Deque<Node> ungrouped = new ArrayDeque<>();
-        for (int count = 0; !path.isEmpty(); ) {
-            Node node = path.element();
-            if (node.number == 0) {
-                node.number = ++count;
-                node.lowest = node.number;
-                ungrouped.push(node);
-            }
-            if (node.nextChild < node.children.size()) {
-                Node child = node.children.get(node.nextChild++);
-                if (child.number == 0) {
-                    path.push(child);
-                } else {
-                    node.lowest = Math.min(node.lowest, child.number);
-                }
-                continue;
-            }
-            path.pop();
-            if (node.lowest < node.number) {
-                path.element().lowest = Math.min(path.element().lowest, node.lowest);
-                continue;
-            }
-            List<Node> group = new ArrayList<>(1);
-            while (node.number != Integer.MAX_VALUE) {
-                group.add(ungrouped.pop());
-                group.getLast().number = Integer.MAX_VALUE;
-            }
-            groups.add(group);
-        }
-        return groups;
+        return DependencyOrder.of(List.of(root), node -> node.children);
     }
 }

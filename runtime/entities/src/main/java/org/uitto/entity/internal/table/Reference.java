@@ -17,6 +17,7 @@ import org.uitto.entity.References;
 import org.uitto.entity.References.OnDelete;
 import org.uitto.entity.View;
 import org.uitto.entity.ViewQuery;
+import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
 
@@ -80,6 +81,15 @@ public record Reference(
     public static @Nullable String parentIn(Key key) {
         Object part = key.parts().getFirst();
         return part instanceof BigDecimal large ? large.toPlainString() : Objects.toString(part, null);
+    }
+
+    /** Rejects a key that {@link #prefixOf} would miss. Scala erases the class of {@code Option[Double]} too, so no start refuses that. */
+    public void requireFindable(Key key) {
+        Object part = field.isErased() ? key.parts().getFirst() : null;
+        if (part != null && !(part instanceof Long)) {
+            throw new RejectionException(Rejection.of("Nothing was persisted, because the reference " + this
+                    + " has a value that is no whole number. Declare it as a String, an Int, a Long or a UUID."));
+        }
     }
 
     /** Returns the prefix of a parent's rows in the {@link #view}; empty if no value of the field has that text. */

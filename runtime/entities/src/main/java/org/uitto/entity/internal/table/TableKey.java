@@ -2,6 +2,7 @@ package org.uitto.entity.internal.table;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -39,6 +40,14 @@ public sealed interface TableKey {
         return fields.stream().map(TableField::firstName).collect(Collectors.joining("."));
     }
 
+    /** The names of views and constraints have at most 80 characters of ASCII. Any other name gets its hash code. */
+    private static String storable(String name) {
+        String plain = name.replaceAll("[^A-Za-z0-9._-]", "_");
+        return plain.equals(name) && name.length() <= 80
+                ? name
+                : plain.substring(0, Math.min(plain.length(), 71)) + "-" + HexFormat.of().toHexDigits(name.hashCode());
+    }
+
     /** Throws unless each field can be a part of a key. */
     private static String kindsOf(List<TableField> fields) {
         return fields.stream()
@@ -59,7 +68,7 @@ public sealed interface TableKey {
             implements TableKey {
         static Index of(EntityTypeKey<?> type, List<TableField> fields, int version) {
             requireSingle(fields.subList(1, fields.size()), "the list \"then\" of an index");
-            String name = "by." + nameOf(fields);
+            String name = storable("by." + nameOf(fields));
             return new Index(
                     name,
                     version,
@@ -97,7 +106,7 @@ public sealed interface TableKey {
                 throw fields.getFirst().invalid("has ignoreCase, but its key contains no String");
             }
             String name = declared.name().isEmpty()
-                    ? nameOf(fields) + (declared.ignoreCase() ? ".ignore-case" : "")
+                    ? storable(nameOf(fields) + (declared.ignoreCase() ? ".ignore-case" : ""))
                     : declared.name();
             return new Constraint(name, declared.version(), fields, declared.ignoreCase());
         }

@@ -37,7 +37,9 @@ public final class ReferenceRows {
             } else if (ViewKeys.isFailure(row)) {
                 return null;
             }
-            String parent = Reference.parentIn(ViewKeys.keyOf(RowSource.positionOf(row)));
+            Key key = ViewKeys.keyOf(RowSource.positionOf(row));
+            reference.requireFindable(key);
+            String parent = Reference.parentIn(key);
             if (parent != null) {
                 parents.add(parent);
             }

@@ -226,6 +226,28 @@ public final class ClusterSharding implements Extension {
         return CascadeClient.of(system);
     }
 
+    /**
+     * Returns the views of a type that this node hosts. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public List<View<?, ?>> viewsOf(EntityTypeKey<?> key) {
+        HostedEntityType<?> type = hostedTypes.get(key.name());
+        return type == null ? List.of() : type.entity.views();
+    }
+
+    /**
+     * Like {@link #viewsOf}, for its constraints. Not for users.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public List<Unique<?>> constraintsOf(EntityTypeKey<?> key) {
+        HostedEntityType<?> type = hostedTypes.get(key.name());
+        return type == null ? List.of() : type.entity.constraints();
+    }
+
     /** Replaces the routers, in a simulation whose nodes share this actor system. */
     void routeWith(Function<EntityTypeKey<?>, EntityTypeRouter> simulated) {
         routers = simulated;

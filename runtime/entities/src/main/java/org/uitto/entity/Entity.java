@@ -232,6 +232,10 @@ public final class Entity<Command, E> {
                 settings);
     }
 
+    List<View<?, ?>> views() {
+        return views;
+    }
+
     List<Unique<?>> constraints() {
         return constraints;
     }

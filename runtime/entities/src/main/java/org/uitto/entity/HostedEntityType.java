@@ -67,7 +67,7 @@ final class HostedEntityType<Command> {
 
     private final ActorSystem<?> system;
     private final EntityNode node;
-    private final Entity<Command, ?> entity;
+    final Entity<Command, ?> entity;
     private final EntityTypeKey<Command> key;
     private final EntityTypeRouter router;
     private final int configuredCount;

@@ -45,6 +45,15 @@ public enum NumberSpelling {
         return text.replace(',', '.');
     }
 
+    /** Like {@link #normalize}, for a decimal in a file whose form suggests that a point separates thousands. */
+    String normalizeDoubtful(String cell) {
+        if (this == UNKNOWN && AMBIGUOUS_INTEGER.matcher(cell).matches()) {
+            throw new IllegalArgumentException(
+                    "may have a decimal point, or a separator of thousands. Give --decimal point or --decimal comma");
+        }
+        return normalize(cell, false);
+    }
+
     private static boolean isPlain(String text, boolean mayHavePoint) {
         for (int i = 0; i < text.length(); i++) {
             char each = text.charAt(i);

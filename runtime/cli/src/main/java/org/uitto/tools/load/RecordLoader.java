@@ -1,18 +1,14 @@
 package org.uitto.tools.load;
 
-import java.time.Duration;
-import java.util.ArrayDeque;
+import static org.uitto.tools.load.Requests.TIMEOUT;
+
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -30,28 +26,20 @@ import org.uitto.entity.transactions.Transactions;
 import org.uitto.entity.transactions.Writes;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.Consistency;
-import org.uitto.replicated.ReplicationException;
 import org.uitto.tools.sql.SqlFailure;
 import org.uitto.tools.terminal.ProgressBar;
 
 /** Lets the nodes check and store rows. Every request can be repeated, because an id with an equal record is left alone. Blocks. */
 public final class RecordLoader {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration MAX_OUTAGE = Duration.ofMinutes(1);
-    private static final long RETRY_DELAY_MILLIS = 500;
     private static final int MAX_BATCH_CHARS = 500_000;
-    private static final int MAX_BATCHES_IN_FLIGHT = 4;
 
     private final ClusterSharding sharding;
     private final Transactions transactions;
     private final EntityTypeKey<RecordCommand<KryoSerializable>> type;
     private final boolean isInSharedLog;
     private final SortedMap<Long, String> refusals;
-    private final ProgressBar progress;
+    private final Requests requests;
     private final RecordLoad.Schema schema;
-
-    /** The rows whose parents may be later rows of the file. */
-    private final List<Row> orphans = new ArrayList<>();
 
     private long storedCount;
     private long unchangedCount;
@@ -72,7 +60,7 @@ public final class RecordLoader {
         this.type = RecordBehavior.typeKey(type);
         this.isInSharedLog = isInSharedLog;
         this.refusals = refusals;
-        this.progress = progress;
+        this.requests = new Requests(progress);
         this.schema = describe();
     }
 
@@ -112,147 +100,107 @@ public final class RecordLoader {
         return unchangedCount;
     }
 
-    /** Notes the rows from which no record can be built. Writes nothing. */
-    public void check(List<Row> rows) {
-        this.<List<String>>inBatches("Checking", rows, this::problemsOf, (batch, reply) -> {
-            List<String> problems = await(reply, batch, this::problemsOf);
-            for (int i = 0; i < batch.size(); i++) {
-                if (!problems.get(i).isEmpty()) {
-                    refusals.put(batch.get(i).line(), problems.get(i));
-                }
-            }
-        });
-    }
-
-    private CompletionStage<List<String>> problemsOf(List<Row> batch) {
-        List<String> cells = batch.stream().map(Row::cells).toList();
-        return entity(batch.getFirst().id())
-                .<List<String>>read(
-                        Consistency.local(), replyTo -> new RecordLoad.Check<>(schema.hash(), cells, replyTo), TIMEOUT);
-    }
-
-    /** Stores the rows. Those without a parent are repeated while others are stored, in alternating directions. */
-    public void store(List<Row> rows) {
-        List<Row> rest = rows;
-        long countBefore;
-        do {
-            countBefore = storedCount + unchangedCount;
-            orphans.clear();
-            rest.forEach(row -> refusals.remove(row.line()));
-            inBatches("Writing", rest, isInSharedLog ? this::together : this::separately, this::onWritten);
-            rest = List.copyOf(orphans.reversed());
-        } while (!rest.isEmpty() && storedCount + unchangedCount > countBefore);
-    }
-
-    private <T> void inBatches(
-            String activity,
-            List<Row> rows,
-            Function<List<Row>, CompletionStage<T>> send,
-            BiConsumer<List<Row>, CompletionStage<T>> await) {
-        Queue<Runnable> inFlight = new ArrayDeque<>();
-        for (int end = 0; end < rows.size(); ) {
-            int start = end;
-            for (long chars = 0;
-                    end < rows.size() && end - start < Writes.MAX_STEPS && chars < MAX_BATCH_CHARS;
-                    end++) {
-                chars += rows.get(end).id().length() + rows.get(end).cells().length();
-            }
-            List<Row> batch = rows.subList(start, end);
-            CompletionStage<T> reply = send.apply(batch);
-            inFlight.add(() -> {
-                await.accept(batch, reply);
-                progress.show(activity, (double) (start + batch.size()) / rows.size(), start + batch.size());
-            });
-            if (inFlight.size() == MAX_BATCHES_IN_FLIGHT) {
-                inFlight.remove().run();
+    /**
+     * Notes the rows that a write would refuse. Writes nothing.
+     *
+     * @return the rows that are not stored yet, in groups for {@link #store}
+     */
+    public List<List<Row>> check(List<Row> rows) {
+        ConflictCheck conflicts = new ConflictCheck(sharding, type, requests, refusals);
+        requests.pipeline(
+                "Checking", batchesOf(rows.stream().map(List::of).toList()), this::findingsOf, conflicts::add);
+        List<List<Row>> groups = conflicts.finish(rows, schema.hash());
+        unchangedCount = conflicts.unchangedCount();
+        for (List<Row> cycle : groups) {
+            if (cycle.size() > Writes.MAX_STEPS) {
+                refusals.put(
+                        cycle.stream().mapToLong(Row::line).min().orElseThrow(),
+                        "it is one of " + cycle.size() + " rows that refer to each other in a cycle, but a transaction"
+                                + " has at most " + Writes.MAX_STEPS
+                                + " writes. Set one of these references afterwards");
             }
         }
-        inFlight.forEach(Runnable::run);
+        return groups;
+    }
+
+    /** Sends a command, because a read must fit into one message. */
+    private CompletionStage<RecordLoad.Findings> findingsOf(List<Row> batch) {
+        List<String> ids = batch.stream().map(Row::id).toList();
+        List<String> cells = batch.stream().map(Row::cells).toList();
+        return Requests.orRejection(
+                entity(ids.getFirst())
+                        .<RecordLoad.Findings>ask(
+                                replyTo -> new RecordLoad.Check<>(schema.hash(), ids, cells, replyTo), TIMEOUT),
+                rejection -> new RecordLoad.Findings(
+                        Map.of(0, String.valueOf(rejection.getMessage())), List.of(), List.of(), List.of()));
+    }
+
+    /** Joins groups of rows into batches. A large row gets its own, so that a rejection names it. */
+    private static List<List<Row>> batchesOf(List<List<Row>> groups) {
+        List<List<Row>> batches = new ArrayList<>();
+        long chars = 0;
+        for (List<Row> group : groups) {
+            long own = 0;
+            for (Row row : group) {
+                own += row.id().length() + row.cells().length();
+            }
+            if (batches.isEmpty()
+                    || batches.getLast().size() + group.size() > Writes.MAX_STEPS
+                    || chars + own > MAX_BATCH_CHARS) {
+                batches.add(new ArrayList<>());
+                chars = 0;
+            }
+            batches.getLast().addAll(group);
+            chars += own;
+        }
+        return batches;
+    }
+
+    /** Stores the result of {@link #check}. It notes a row that a concurrent write has made invalid, and stores the others. */
+    public void store(List<List<Row>> groups) {
+        requests.pipeline(
+                "Writing",
+                batchesOf(groups),
+                batch -> isInSharedLog ? together(batch) : separately(batch),
+                this::onWritten);
     }
 
     private Function<ActorRef<StatusReply<Boolean>>, RecordCommand<KryoSerializable>> commandOf(Row row) {
         return replyTo -> new RecordLoad.Store<>(schema.hash(), row.cells(), replyTo);
     }
 
-    /** Returns the replies. An error among them is a failure of that row alone. */
+    /** Returns the replies; none if the transaction is rejected. */
     private CompletionStage<List<StatusReply<Boolean>>> together(List<Row> batch) {
         List<Pending<StatusReply<Boolean>>> replies = new ArrayList<>();
-        return transactions
-                .submit(tx -> {
-                    batch.forEach(row -> replies.add(tx.write(entity(row.id()), commandOf(row))));
-                    return replies.getLast();
-                })
-                .thenApply(_ -> replies.stream().map(Pending::get).toList());
+        return Requests.orRejection(
+                transactions
+                        .submit(tx -> {
+                            batch.forEach(row -> replies.add(tx.write(entity(row.id()), commandOf(row))));
+                            return replies.getLast();
+                        })
+                        .thenApply(_ -> replies.stream().map(Pending::get).toList()),
+                _ -> List.of());
     }
 
     private CompletionStage<List<StatusReply<Boolean>>> separately(List<Row> batch) {
         return StageResults.all(batch.stream()
-                .map(row -> entity(row.id()).ask(commandOf(row), TIMEOUT).exceptionally(failure -> {
-                    Throwable cause = StageFailures.causeOf(failure);
-                    if (!isCausedByRow(cause)) {
-                        throw new CompletionException(cause);
-                    }
-                    return StatusReply.error(cause);
-                }))
+                .map(row -> Requests.orRejection(entity(row.id()).ask(commandOf(row), TIMEOUT), StatusReply::error))
                 .toList());
     }
 
-    private static boolean isCausedByRow(Throwable failure) {
-        return failure instanceof ReplicationException.Rejected
-                && !(failure instanceof ReplicationException.MemoryLimitReached)
-                && !isTemporary(failure);
-    }
-
-    private void onWritten(List<Row> batch, CompletionStage<List<StatusReply<Boolean>>> reply) {
-        Function<CompletionStage<List<StatusReply<Boolean>>>, CompletionStage<List<StatusReply<Boolean>>>> orEach =
-                sent -> sent.exceptionallyCompose(failure -> isCausedByRow(StageFailures.causeOf(failure))
-                        ? separately(batch)
-                        : CompletableFuture.failedFuture(failure));
-        List<StatusReply<Boolean>> replies = await(
-                orEach.apply(reply), batch, _ -> isInSharedLog ? orEach.apply(together(batch)) : separately(batch));
+    /** After a change of the leader, a batch may have overtaken that of its parents, which is stored by now. */
+    private void onWritten(List<Row> batch, List<StatusReply<Boolean>> first) {
+        List<StatusReply<Boolean>> second = first.isEmpty() ? Requests.await(() -> together(batch)) : first;
+        List<StatusReply<Boolean>> replies = second.isEmpty() ? Requests.await(() -> separately(batch)) : second;
         for (int i = 0; i < batch.size(); i++) {
             StatusReply<Boolean> each = replies.get(i);
             if (each.isError()) {
                 refusals.put(batch.get(i).line(), String.valueOf(each.getError().getMessage()));
-                if (each.getError() instanceof ReplicationException.BrokenReference) {
-                    orphans.add(batch.get(i));
-                }
             } else if (each.getValue()) {
                 storedCount++;
             } else {
                 unchangedCount++;
             }
         }
-    }
-
-    /** Waits for a reply, and sends the batch again while the cluster is unavailable. */
-    private <T> T await(CompletionStage<T> first, List<Row> batch, Function<List<Row>, CompletionStage<T>> send) {
-        long endNanos = System.nanoTime() + MAX_OUTAGE.toNanos();
-        for (CompletionStage<T> reply = first; ; ) {
-            try {
-                return reply.toCompletableFuture().join();
-            } catch (CompletionException e) {
-                Throwable cause = StageFailures.causeOf(e);
-                if (!isTemporary(cause) || System.nanoTime() - endNanos > 0) {
-                    throw new SqlFailure(
-                            "The load has stopped at line " + batch.getFirst().line() + ": " + cause.getMessage(), e);
-                }
-                reply = CompletableFuture.supplyAsync(
-                                () -> batch,
-                                CompletableFuture.delayedExecutor(RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS))
-                        .thenCompose(send);
-            }
-        }
-    }
-
-    private static boolean isTemporary(Throwable failure) {
-        return switch (failure) {
-            case ReplicationException.UniqueUnavailable _,
-                    ReplicationException.SlicesMoved _,
-                    ReplicationException.ViewUnavailable _,
-                    TimeoutException _ -> true;
-            case ReplicationException.Rejected _ -> false;
-            default -> failure instanceof ReplicationException;
-        };
     }
 }

@@ -79,7 +79,12 @@ public final class RowConverter implements RowFile.Visitor {
         UnaryOperator<String> normalizer = switch (column.type()) {
             case "TINYINT", "SMALLINT", "INTEGER", "BIGINT" ->
                 numbers == null ? null : text -> numbers.normalize(text, true);
-            case "FLOAT", "DOUBLE", Column.DECIMAL -> numbers == null ? null : text -> numbers.normalize(text, false);
+            case "FLOAT", "DOUBLE", Column.DECIMAL ->
+                numbers == null
+                        ? null
+                        : file.suggestsDecimalComma()
+                                ? numbers::normalizeDoubtful
+                                : text -> numbers.normalize(text, false);
             case "DATE", "TIMESTAMP_NS" -> {
                 dates.add(new DateSpelling(spellings.dates));
                 yield dates.getLast()::normalize;

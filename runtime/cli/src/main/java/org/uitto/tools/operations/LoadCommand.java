@@ -150,10 +150,11 @@ public final class LoadCommand extends ClusterCommand {
         ProgressBar bar = ProgressBar.onErrors(spec.commandLine().getErr());
         RecordLoader loader;
         List<Row> rows;
+        List<List<Row>> due;
         try {
             loader = new RecordLoader(system, type, isInSharedLog, refusals, bar);
             rows = read(loader, spellings, bar);
-            loader.check(rows);
+            due = loader.check(rows);
         } catch (SqlFailure e) {
             bar.clear();
             return fail(e.getMessage() + "\nNothing was written.");
@@ -161,7 +162,7 @@ public final class LoadCommand extends ClusterCommand {
         boolean writes = refusals.isEmpty() && !isDryRun;
         try {
             if (writes) {
-                loader.store(rows);
+                loader.store(due);
             }
         } catch (SqlFailure e) {
             bar.clear();

@@ -20,12 +20,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
 import org.uitto.entity.internal.json.JsonWriter;
 import org.uitto.entity.internal.scan.ScanMessage;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.tools.commandline.ExitCode;
 import org.uitto.tools.sql.ResultPrinter;
 import org.uitto.tools.sql.ResultPrinter.Format;
@@ -54,6 +56,8 @@ public final class SqlCommand extends ClusterCommand {
     private static final String PARQUET = ".parquet";
     private static final String CSV = ".csv";
     private static final String JSON = ".jsonl";
+    private static final Pattern WHOLE_TABLE = Pattern.compile(
+            "(?i)\\s*(?:(?:select\\s*\\*\\s*)?from|table)\\s*(?:\\w+|\"[^\"]+\")(?:\\s+order\\s+by\\s+id)?[\\s;]*");
 
     @Parameters(paramLabel = "QUERY", description = "One SELECT. Several run on the same copy.")
     private List<String> queries = new ArrayList<>();
@@ -157,7 +161,7 @@ public final class SqlCommand extends ClusterCommand {
         try {
             copy.load(
                     queries.isEmpty() ? TypeScans.typesIn(view) : SqlCopy.typesNamed(tables, view),
-                    ScanMessage.Format.ROWS,
+                    formatOfCopy(copy, view),
                     Optional.of("Repair the entity, or omit it with --skip-failed.")
                             .filter(_ -> !skipsFailed),
                     bar::show);
@@ -166,6 +170,21 @@ public final class SqlCommand extends ClusterCommand {
         }
         copy.notices.forEach(this::printError);
         return copy;
+    }
+
+    /** A file with a whole table is one that {@code uitto load} must turn into equal records. */
+    private ScanMessage.Format formatOfCopy(SqlCopy copy, ClusterView view) {
+        if (output == null
+                || writes(DATABASE)
+                || !WHOLE_TABLE.matcher(queries.getFirst()).matches()) {
+            return ScanMessage.Format.ROWS;
+        } else if (view.groups().stream()
+                .anyMatch(group -> UpgradePlan.agreedVersion(view, group) < ProtocolVersion.NINTH)) {
+            copy.notices.add("The file has one scale for each column of decimals, and times in UTC. To keep the exact"
+                    + " values for \"uitto load\", first run \"uitto upgrade\".");
+            return ScanMessage.Format.ROWS;
+        }
+        return ScanMessage.Format.EXACT_ROWS;
     }
 
     private void answer(SqlCopy copy) {

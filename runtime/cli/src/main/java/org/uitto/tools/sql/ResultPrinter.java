@@ -42,6 +42,8 @@ public final class ResultPrinter {
     private static final Pattern FORMULA =
             Pattern.compile("'*+(?:[\\t\\r\\n]|\\s*[=+\\-@\\uff1d\\uff0b\\uff0d\\uff20])");
 
+    private static final Pattern NUMBER = Pattern.compile("-?\\d+(?:\\.\\d+)?(?:E[+-]\\d+)?");
+
     private static final JsonFactory JSON = JsonFactory.builder()
             .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS, JsonReadFeature.ALLOW_LEADING_DECIMAL_POINT_FOR_NUMBERS)
             .enable(JsonReadFeature.ALLOW_TRAILING_COMMA) // DuckDB keeps one in a value of type JSON.
@@ -84,7 +86,7 @@ public final class ResultPrinter {
             lines.accept(LineEscaper.ofData(toJson(row)));
         } else if (format == Format.CSV) {
             printCsvHeaderIfFirst();
-            lines.accept(join(",", i -> csv(row.get(i), isNumber[i])));
+            lines.accept(join(",", i -> csv(row.get(i), isNumber[i] || isJsonNumber(i, row.get(i)))));
         } else {
             measured.add(row.stream()
                     .map(cell -> cell == null ? "NULL" : LineEscaper.ofData(cell))
@@ -145,6 +147,12 @@ public final class ResultPrinter {
         if (rowCount == 0) {
             lines.accept(join(",", i -> csv(fields.get(i).name(), false)));
         }
+    }
+
+    private boolean isJsonNumber(int column, @Nullable String cell) {
+        return cell != null
+                && fields.get(column).type().equals("JSON")
+                && NUMBER.matcher(cell).matches();
     }
 
     /** NULL is an empty cell without quotes. All text has quotes, because some locales split cells at a semicolon. */

@@ -46,6 +46,11 @@ public interface RowFile {
     /** Returns the names of the columns. That of an unnamed one is empty. */
     List<String> names();
 
+    /** Returns whether its form is usual where a point separates thousands. */
+    default boolean suggestsDecimalComma() {
+        return false;
+    }
+
     /** Returns about how many rows it has. */
     long rowCount();
 

@@ -50,6 +50,7 @@ import org.uitto.replicated.KeepEvents;
 public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordCommand<T>, RecordBehavior.Changed<T>, T>
         implements Deletable<T> {
     private final ActorSystem<?> system;
+    private final EntityTypeKey<?> typeKey;
     final Class<?> recordClass;
 
     /**
@@ -84,12 +85,14 @@ public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordComma
                     + " that has no type parameters. A generic helper must take that factory as an argument");
         }
         this.system = system;
+        this.typeKey = typeKey;
         this.recordClass = argument;
     }
 
     RecordBehavior(EntityContext<RecordCommand<T>> context, Class<T> recordClass) {
         super(PersistenceId.ofUniqueId(context.getEntityTypeKey().persistenceIdOf(context.getEntityId())));
         this.system = context.getSystem();
+        this.typeKey = context.getEntityTypeKey();
         this.recordClass = recordClass;
     }
 
@@ -148,7 +151,8 @@ public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordComma
             case RecordLoad.Describe<T> describe ->
                 Effect().reply(describe.replyTo(), RecordLoad.Schema.of(RowReader.of(recordClass)));
             case RecordLoad.Check<T> check ->
-                Effect().reply(check.replyTo(), check.problems(RowReader.of(recordClass)));
+                Effect().reply(check.replyTo(), new RowCheck(system, typeKey).run(check, RowReader.of(recordClass)));
+            case RecordLoad.Compare<T> compare -> Effect().reply(compare.replyTo(), compare(stored, compare));
             case RecordLoad.Store<T> store -> load(stored, store);
             case Replace<T> replace -> {
                 Optional<Reply<T>> conflict = conflict(stored, replace.version(), replace.received());
@@ -170,16 +174,29 @@ public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordComma
         if (stored.isEmpty()) {
             return Effect().persist(changedTo(value)).thenReply(store.replyTo(), _ -> StatusReply.success(true));
         }
-        // The equals of an ordinary class may compare only some fields, or none.
-        boolean isEqual = Arrays.equals(bytesOf(stored), bytesOf(Optional.of(value)))
-                || ((value instanceof Record || value instanceof scala.Product)
-                        && stored.get().equals(value));
         return Effect()
                 .reply(
                         store.replyTo(),
-                        isEqual
+                        isEqual(stored.get(), value)
                                 ? StatusReply.success(false)
-                                : StatusReply.error("its id already has a record with other values"));
+                                : StatusReply.error(RecordLoad.TAKEN_ID));
+    }
+
+    @SuppressWarnings("unchecked") // The reader builds the record class.
+    private RecordLoad.Match compare(Optional<T> stored, RecordLoad.Compare<T> compare) {
+        if (stored.isEmpty()) {
+            return RecordLoad.Match.ABSENT;
+        }
+        return !compare.row().isEmpty()
+                        && isEqual(stored.get(), (T) RowReader.of(recordClass).read(compare.hash(), compare.row()))
+                ? RecordLoad.Match.EQUAL
+                : RecordLoad.Match.DIFFERENT;
+    }
+
+    /** The equals of an ordinary class may compare only some fields, or none. */
+    private boolean isEqual(T stored, T value) {
+        return ((value instanceof Record || value instanceof scala.Product) && stored.equals(value))
+                || Arrays.equals(bytesOf(Optional.of(stored)), bytesOf(Optional.of(value)));
     }
 
     private Effect<Changed<T>, T> commit(Optional<T> stored, Commit<T> commit) {

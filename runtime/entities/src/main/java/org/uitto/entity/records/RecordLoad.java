@@ -1,7 +1,7 @@
 package org.uitto.entity.records;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.pattern.StatusReply;
@@ -18,6 +18,9 @@ import org.uitto.kryo.KryoSerializable;
  */
 @InternalApi
 public sealed interface RecordLoad<T> extends RecordCommand<T> {
+    /** The reason to refuse a row that is {@link Match#DIFFERENT}. */
+    String TAKEN_ID = "its id already has a record with other values";
+
     /** Reads the columns of the record class. Any entity of the type replies. */
     record Describe<T>(ActorRef<Schema> replyTo) implements RecordLoad<T> {}
 
@@ -34,20 +37,37 @@ public sealed interface RecordLoad<T> extends RecordCommand<T> {
         }
     }
 
-    /** Builds records without storing them. Any entity of the type replies with the problem of each row, or an empty text. */
-    record Check<T>(int hash, List<String> rows, ActorRef<List<String>> replyTo) implements RecordLoad<T> {
-        List<String> problems(RowReader reader) {
-            List<String> problems = new ArrayList<>(rows.size());
-            for (String row : rows) {
-                try {
-                    var _ = reader.read(hash, row);
-                    problems.add("");
-                } catch (IllegalArgumentException e) {
-                    problems.add(String.valueOf(e.getMessage()));
-                }
-            }
-            return problems;
-        }
+    /** Builds records without storing them. Any entity of the type replies. */
+    record Check<T>(int hash, List<String> ids, List<String> rows, ActorRef<Findings> replyTo)
+            implements RecordLoad<T> {}
+
+    /**
+     * The reply to {@link Check}. A row is its index in that command.
+     *
+     * @param problems the reason for each row that no group would store
+     * @param indexKeys the first key of each row in the type's first view; empty if it has none
+     */
+    record Findings(Map<Integer, String> problems, List<KeyUse> keys, List<ParentUse> parents, List<byte[]> indexKeys)
+            implements KryoSerializable {}
+
+    /**
+     * The unique key of a row.
+     *
+     * @param key its bytes in Base64
+     */
+    record KeyUse(int row, String constraint, int version, String key) implements KryoSerializable {}
+
+    /** A parent of a row. */
+    record ParentUse(int row, String field, String type, String id) implements KryoSerializable {}
+
+    /** Compares a row with the stored record. An empty row equals none. */
+    record Compare<T>(int hash, String row, ActorRef<Match> replyTo) implements RecordLoad<T> {}
+
+    /** The reply to {@link Compare}. */
+    enum Match implements KryoSerializable {
+        ABSENT,
+        EQUAL,
+        DIFFERENT
     }
 
     /** Stores the record of a row. The reply is false if the id already has an equal record, and an error if it has another. */

@@ -141,6 +141,11 @@ final class CsvFile implements RowFile {
     }
 
     @Override
+    public boolean suggestsDecimalComma() {
+        return separator.equals(";");
+    }
+
+    @Override
     public long rowCount() {
         return rowCount;
     }
@@ -157,7 +162,11 @@ final class CsvFile implements RowFile {
                 .map(i -> ", " + DuckDbFiles.cellOf("c" + i, types.get(i)) + " AS n" + i)
                 .collect(Collectors.joining());
         try (BufferedReader lines = Files.newBufferedReader(file)) {
-            Pass pass = new Pass(lines, nested, visitor);
+            Pass pass = new Pass(
+                    lines,
+                    nested,
+                    types.stream().allMatch(type -> type == null || type.type().equals(Column.TEXT)),
+                    visitor);
             database.forEachRow("SELECT *" + converted + " FROM csv", pass::onRow);
             var _ = pass.nextRowStart();
             if (pass.header == null) {
@@ -179,13 +188,15 @@ final class CsvFile implements RowFile {
     private final class Pass {
         private final BufferedReader lines;
         private final List<Integer> nested;
+        private final boolean hasOnlyTexts;
         private final Visitor visitor;
         private long lineCount;
         private long rowNumber;
         private @Nullable List<@Nullable String> header;
 
         /** @param nested the columns whose converted values follow the others */
-        Pass(BufferedReader lines, List<Integer> nested, Visitor visitor) {
+        Pass(BufferedReader lines, List<Integer> nested, boolean hasOnlyTexts, Visitor visitor) {
+            this.hasOnlyTexts = hasOnlyTexts;
             this.lines = lines;
             this.nested = nested;
             this.visitor = visitor;
@@ -241,7 +252,12 @@ final class CsvFile implements RowFile {
             }
             if (header == null) {
                 header = isHeader(cells) ? new ArrayList<>(cells) : null;
-            } else if (!isEmpty && !(names.size() > 1 && cells.equals(header))) { // Joined files repeat their header.
+            } else if (names.size() > 1 && cells.equals(header)) { // Joined files repeat their header.
+                if (hasOnlyTexts) {
+                    visitor.onMalformed(
+                            line, "it may be a record, or a repeat of the header. Remove it, or load JSON Lines");
+                }
+            } else if (!isEmpty) {
                 cells.replaceAll(cell -> cell == null ? null : valueOf(cell, text));
                 for (int i = 0; i < nested.size(); i++) {
                     cells.set(nested.get(i), row.get(names.size() + i));
@@ -250,9 +266,26 @@ final class CsvFile implements RowFile {
             }
         }
 
+        /** Unlike {@code strip}, it also removes no-break spaces, which tables from web pages have. */
+        private static String withoutSpacesAround(String cell) {
+            int start = 0;
+            int end = cell.length();
+            while (start < end && isSpace(cell.charAt(start))) {
+                start++;
+            }
+            while (start < end && isSpace(cell.charAt(end - 1))) {
+                end--;
+            }
+            return cell.substring(start, end);
+        }
+
+        private static boolean isSpace(char each) {
+            return Character.isWhitespace(each) || Character.isSpaceChar(each);
+        }
+
         /** Spaces around a value count only within quotes. */
         private static @Nullable String valueOf(String cell, StringBuilder rowText) {
-            String stripped = cell.strip();
+            String stripped = withoutSpacesAround(cell);
             if (stripped.length() == cell.length()
                     || lineBreaksIn(cell) > 0
                     || rowText.indexOf('"' + cell.replace("\"", "\"\"") + '"') >= 0) {

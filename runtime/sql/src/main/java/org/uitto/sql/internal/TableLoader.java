@@ -73,7 +73,8 @@ final class TableLoader {
         usedShapes.stream()
                 .forEach(shape -> shapesByType
                         .computeIfAbsent(
-                                typeOf(shapes.get(shape), Set.of(Column.JSON, Column.BLOB)), _ -> new ArrayList<>())
+                                typeOf(shapes.get(shape), Set.of(Column.JSON, Column.BLOB, Column.DECIMAL)),
+                                _ -> new ArrayList<>())
                         .add(Integer.toString(shape)));
         for (Map.Entry<String, List<String>> type : shapesByType.entrySet()) {
             execute("INSERT INTO " + identifier(name) + " BY NAME SELECT unnest(json_transform_strict(line, "
@@ -88,9 +89,12 @@ final class TableLoader {
     private static String typeOf(Column column, Set<String> asText) {
         List<Column> parts = column.parts();
         return switch (column.type()) {
+            // DuckDB would convert a decimal to JSON without its scale.
             case Column.DECIMAL ->
-                "DECIMAL(" + Math.max(SqlDatabase.MIN_DECIMAL_DIGITS, column.integerDigits() + column.scale()) + ","
-                        + column.scale() + ")";
+                asText.contains(Column.DECIMAL) && column.types().contains(Column.JSON)
+                        ? Column.TEXT
+                        : "DECIMAL(" + Math.max(SqlDatabase.MIN_DECIMAL_DIGITS, column.integerDigits() + column.scale())
+                                + "," + column.scale() + ")";
             case Column.LIST -> typeOf(parts.get(0), asText) + "[]";
             case Column.MAP -> "MAP(" + typeOf(parts.get(0), asText) + ", " + typeOf(parts.get(1), asText) + ")";
             case Column.STRUCT ->

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Optional;
@@ -25,8 +26,8 @@ import org.uitto.entity.transactions.Transactions;
 import org.uitto.kryo.KryoSerializable;
 
 /**
- * Times {@code uitto load}, and then counts and pages, with a thousand and a million records. The arguments are an empty
- * folder, the store ({@code heap} or {@code disk}), and the names of the nodes, which all run in this process.
+ * Times {@code uitto load}, and then counts and pages, with a thousand records and with more. The arguments are an empty
+ * folder, the store ({@code heap} or {@code disk}), the number of records, and the names of the nodes, which all run in this process.
  */
 public final class LoadBenchmark {
     private static final int QUERIES_PER_CALL = 100;
@@ -73,17 +74,23 @@ public final class LoadBenchmark {
                 folder,
                 Nodes.SHARED_LOG + "uitto.journal.segment-size = 64 MiB\nuitto.entities.store = " + args[1],
                 LoadBenchmark::init,
-                Stream.of(args).skip(2).toArray(String[]::new))) {
+                Stream.of(args).skip(3).toArray(String[]::new))) {
             BlockingTransactions transactions =
-                    Transactions.of(nodes.system(args[2])).blocking();
+                    Transactions.of(nodes.system(args[3])).blocking();
             nodes.records(Pet.KEY).blocking().get("any");
-            for (int count : List.of(1_000, 1_000_000)) {
+            for (int count : List.of(1_000, Integer.parseInt(args[2]))) {
                 Path file = write(folder.resolve("pets.csv"), count);
                 long startNanos = System.nanoTime();
+                Duration cpuBefore = cpuTime();
                 String result =
                         nodes.run("load", "Pet", file.toString()).lines().getFirst();
                 double seconds = (System.nanoTime() - startNanos) / 1e9;
-                System.out.printf("%s %.1f s, %.0f rows/s%n", result, seconds, count / seconds);
+                System.out.printf(
+                        "%s %.1f s, %.0f rows/s, %.0f us of CPU time a row%n",
+                        result,
+                        seconds,
+                        count / seconds,
+                        cpuTime().minus(cpuBefore).toNanos() / 1e3 / count);
                 for (Procedure<Long> procedure : List.of(new Count(), new Page())) {
                     List<Long> nanos = Stream.generate(() -> transactions.call(procedure))
                             .limit(41)
@@ -93,6 +100,10 @@ public final class LoadBenchmark {
                 }
             }
         }
+    }
+
+    private static Duration cpuTime() {
+        return ProcessHandle.current().info().totalCpuDuration().orElseThrow();
     }
 
     private static void init(ClusterSharding sharding) {

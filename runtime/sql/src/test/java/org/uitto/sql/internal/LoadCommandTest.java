@@ -2,6 +2,7 @@ package org.uitto.sql.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -10,9 +11,12 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -171,7 +175,7 @@ class LoadCommandTest {
 
     @Test
     @Tag("thorough")
-    void reportsATakenIdAndADuplicateKeyAndStoresTheRest() throws IOException {
+    void reportsTakenIdsAndKeysBeforeAnyWrite() throws IOException {
         Pet other = new Pet("Other", LocalDate.of(2000, 1, 1), BigDecimal.ONE, Kind.DOG, Optional.of("c1"));
         pets.put("rex", other);
 
@@ -179,35 +183,70 @@ class LoadCommandTest {
                 id,name,birthDate,weight,kind,chip
                 rex,Rex,2020-03-04,1,DOG,
                 tom,Tom,2020-03-04,1,DOG,c1
-                zoe,Zoë,2019-11-02,0.25,GUINEA_PIG,
-                """);
+                zoe,Zoë,2019-11-02,0.25,GUINEA_PIG,c2
+                max,Max,2020-03-04,1,DOG,c2
+                long,%s,2020-03-04,1,DOG,
+                """.formatted("x".repeat(2_000)));
 
         assertEquals(
-                "1 row was stored in Pet. 2 rows were refused. Correct the file, and repeat the command.\n", run.out());
-        assertEquals(1, run.exitCode());
-        assertTrue(
-                run.err()
-                        .matches(
-                                "pets.csv, line 2: its id already has a record with other values\npets.csv, line 3: .*chip.*\n"),
-                run.err());
-        assertEquals(Map.of("rex", other, "zoe", PETS.get("zoe")), pets.all());
+                "4 rows were refused, so nothing was written. Correct the file, and repeat the command.\n", run.out());
+        assertLinesMatch(
+                List.of(
+                        "pets.csv, line 2: its id already has a record with other values",
+                        "pets.csv, line 3: its unique key chip is also that of the record \"rex\"",
+                        "pets.csv, line 5: its unique key chip is also that of line 4",
+                        "pets.csv, line 6: the view by.name .* but the limit is 1024.*"),
+                run.err().lines().toList());
+        assertEquals(Map.of("rex", other), pets.all());
     }
 
     @Test
     @Tag("thorough")
-    void aParentMayFollowItsChildButMustExist() throws IOException {
-        Records.of(nodes.system("a"), Employee.class)
+    void parentsMustExistButMayHaveAnyPlaceInTheFile() throws IOException {
+        BlockingRecords<Employee> employees = Records.of(nodes.system("a"), Employee.class)
                 .withTimeout(Nodes.TIMEOUT)
-                .blocking()
-                .get("any");
-        Files.writeString(file, "id,boss\nanna,bert\nlost,nobody\nbert,carl\ncarl,\n");
+                .blocking();
+        employees.put("stored", new Employee(Optional.empty()));
+        List<String> chain = IntStream.range(0, 2_500)
+                .mapToObj(i -> i + "," + (i == 0 ? "stored" : i - 1) + "\n")
+                .collect(Collectors.toCollection(ArrayList::new));
+        Collections.shuffle(chain, new Random(1));
+        String valid = "anna,bert\n" + String.join("", chain) + "bert,anna\nself,self\n";
+        String longCycle = IntStream.range(0, 1_001)
+                .mapToObj(i -> "c" + i + ",c" + (i + 1) % 1_001 + "\n")
+                .collect(Collectors.joining());
 
-        Run run = load("Employee", file);
+        Run refused = load("Employee", Files.writeString(file, "id,boss\nlost,nobody\n" + longCycle + valid));
+
+        assertLinesMatch(
+                List.of(
+                        "pets.csv, line 2: boss: there is no Employee \"nobody\"",
+                        "pets.csv, line 3: it is one of 1001 rows that refer to each other in a cycle.*"),
+                refused.err().lines().toList());
+        assertEquals(1, employees.all().size());
+        assertEquals(
+                new Run(0, "2503 rows were stored in Employee.\n", ""),
+                load("Employee", Files.writeString(file, "id,boss\n" + valid)));
+    }
+
+    @Test
+    @Tag("thorough")
+    void aRowThatMayBeARecordIsNotTakenForTheHeader() throws IOException {
+        assertRefused(
+                "line 3: it may be a record", load("Employee", Files.writeString(file, "id,boss\nboss,\nid,boss\n")));
+    }
+
+    @Test
+    @Tag("thorough")
+    void loadsLargeRows() throws IOException {
+        String rows = IntStream.range(0, 1_000)
+                .mapToObj(i -> -1 - i + "," + "犬".repeat(i == 500 ? 1_000_000 : 600) + "\n")
+                .collect(Collectors.joining());
 
         assertEquals(
-                "3 rows were stored in Employee. 1 row was refused. Correct the file, and repeat the command.\n",
-                run.out());
-        assertTrue(run.err().matches("pets.csv, line 3: .*nobody.*\n"), run.err());
+                new Run(0, "1000 rows were stored in Note.\n", ""),
+                load("Note", Files.writeString(file, "id,text\n" + rows)));
+        assertEquals(new Run(0, "0 rows were stored in Note. 1000 rows were already there.\n", ""), load("Note", file));
     }
 
     static Stream<Arguments> ordinaryForms() {
@@ -221,6 +260,11 @@ class LoadCommandTest {
                         CLEAN.replace("id,name,birthDate", "ID,Name,Birth Date").replace("GUINEA_PIG", "Guinea pig"),
                         ""),
                 Arguments.of("spaces", semicolons.replace(";", " ; "), ""),
+                Arguments.of(
+                        "no-break spaces",
+                        CLEAN.replace("zoe,", "\u00a0zoe\u00a0,").replace("0.25", "0.25\u00a0"),
+                        ""),
+                Arguments.of("joined files", CLEAN.replace("zoe,", "id,name,birthDate,weight,kind\nzoe,"), ""),
                 Arguments.of("title rows", "Our pets\nExported,today,,,\n\n" + CLEAN, ""),
                 Arguments.of("empty rows", CLEAN.replace("DOG\n", "DOG\n\n  \n,,,,\n") + "\n,,\n", ""),
                 Arguments.of("final separators", CLEAN.replace("\n", ",,\n"), ""),
@@ -269,6 +313,7 @@ class LoadCommandTest {
                         CLEAN.replace("0.25", "\"0,25\""),
                         "line 3: weight: \"0,25\" may have a decimal comma, or a separator of thousands. Give --decimal"),
                 Arguments.of(CLEAN.replace("1234.5", "\"1,234\""), "--decimal"),
+                Arguments.of(CLEAN.replace(",", ";").replace("1234.5", "1.234"), "--decimal"),
                 Arguments.of(CLEAN.replace("id,", "key,"), "--column id=NAME"),
                 Arguments.of(CLEAN.replace("name", "title"), "--column name=NAME"),
                 Arguments.of(CLEAN.replace("\n", ",x\n"), "--ignore NAME"),

@@ -19,6 +19,7 @@ import java.time.OffsetTime;
 import java.time.Period;
 import java.time.Year;
 import java.time.YearMonth;
+import java.time.ZonedDateTime;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -90,6 +91,19 @@ class LoadRoundTripTest {
             scala.collection.immutable.List<String> scalaList)
             implements KryoSerializable {}
 
+    /** No type of SQL keeps all values of these fields. */
+    record Unusual(
+            BigDecimal amount,
+            List<Optional<BigDecimal>> amounts,
+            ZonedDateTime zoned,
+            Instant instant,
+            Duration duration,
+            Period period)
+            implements KryoSerializable {}
+
+    record Ring(BigDecimal radius) implements Shape {}
+
+    private static final EntityTypeKey<RecordCommand<Unusual>> UNUSUAL = RecordBehavior.typeKey("Unusual");
     private static final EntityTypeKey<RecordCommand<Texts>> TEXTS = RecordBehavior.typeKey("Texts");
     private static final EntityTypeKey<RecordCommand<Values>> VALUES = RecordBehavior.typeKey("Value");
     private static final EntityTypeKey<RecordCommand<Shape>> SHAPES = RecordBehavior.typeKey("Shape");
@@ -105,6 +119,7 @@ class LoadRoundTripTest {
                 Nodes.SHARED_LOG,
                 sharding -> {
                     sharding.init(Entity.of(TEXTS, context -> new RecordBehavior<Texts>(context) {}));
+                    sharding.init(Entity.of(UNUSUAL, context -> new RecordBehavior<Unusual>(context) {}));
                     sharding.init(Entity.of(VALUES, context -> new RecordBehavior<Values>(context) {}));
                     sharding.init(Entity.of(SHAPES, context -> new RecordBehavior<Shape>(context) {}));
                 },
@@ -160,9 +175,9 @@ class LoadRoundTripTest {
                 URI.create("urn:a"),
                 Instant.ofEpochSecond(sign * 1_000_000_000L, 123_456_789),
                 LocalDateTime.of(2027, 1, 2, 0, 0),
-                OffsetDateTime.parse("2027-01-02T03:04:05Z"),
+                OffsetDateTime.parse(sign > 0 ? "2027-01-02T03:04:05+02:00" : "2027-01-02T03:04:05Z"),
                 LocalTime.of(1, 2, 3, 4),
-                OffsetTime.parse("10:00Z"),
+                OffsetTime.parse(sign > 0 ? "10:00+05:30" : "10:00Z"),
                 Year.of(2027),
                 YearMonth.of(2027, 1),
                 Duration.ofMillis(sign * 90_000_001L),
@@ -172,6 +187,16 @@ class LoadRoundTripTest {
                 scala.Option.apply(sign > 0 ? "a" : null),
                 scala.jdk.javaapi.CollectionConverters.asScala(List.of("a", "b"))
                         .toList());
+    }
+
+    private static Unusual unusual(String amount, String zoned, Instant instant, Period period) {
+        return new Unusual(
+                new BigDecimal(amount),
+                List.of(Optional.of(new BigDecimal(amount)), Optional.empty()),
+                ZonedDateTime.parse(zoned),
+                instant,
+                Duration.ofNanos(-1),
+                period);
     }
 
     private <T> void assertRoundTrips(Nodes nodes, EntityTypeKey<RecordCommand<T>> key, Map<String, T> expected) {
@@ -196,7 +221,24 @@ class LoadRoundTripTest {
         try (Nodes nodes = start("a")) {
             assertRoundTrips(nodes, TEXTS, texts());
             assertRoundTrips(nodes, VALUES, Map.of("1", values(1), "-1", values(-1)));
-            assertRoundTrips(nodes, SHAPES, Map.of("circle", CIRCLE, "group", GROUP));
+            assertRoundTrips(
+                    nodes, SHAPES, Map.of("circle", CIRCLE, "group", GROUP, "ring", new Ring(new BigDecimal("2.500"))));
+            assertRoundTrips(
+                    nodes,
+                    UNUSUAL,
+                    Map.of(
+                            "a",
+                            unusual("-1.50", "2027-10-31T02:30+01:00[Europe/Paris]", Instant.MIN, Period.ofMonths(14)),
+                            "b",
+                            unusual("1E+3", "2027-01-01T00:00Z[UTC]", Instant.MAX, Period.of(1, -1, 0)),
+                            "c",
+                            unusual(
+                                    "0",
+                                    "2027-01-01T00:00Z",
+                                    Instant.parse("2027-12-31T23:59:59.999999999Z"),
+                                    Period.ZERO)));
+            assertTrue(Files.readString(folder.resolve("Unusual.csv")).contains("\"a\",-1.50,"));
+            assertTrue(Files.readString(folder.resolve("Unusual.jsonl")).contains("\"amount\":-1.50,"));
         }
     }
 

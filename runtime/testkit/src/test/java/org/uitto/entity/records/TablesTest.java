@@ -373,7 +373,9 @@ class TablesTest {
         cluster.join(cluster.records(Memo.class).create("a", new Memo(1, DAY, Optional.empty(), "")));
         var query = cluster.records(Memo.class).query(Memo::rank);
 
-        assertEquals("by.rank.p_iv_-" + HexFormat.of().toHexDigits("by.rank.päivä".hashCode()), query.view().name());
+        assertEquals(
+                "by.rank.p_iv_-" + HexFormat.of().toHexDigits("by.rank.päivä".hashCode()),
+                query.view().name());
         assertEquals(
                 "a",
                 cluster.transactions()
@@ -393,9 +395,14 @@ class TablesTest {
             cluster.join(memos.create("m" + i, new Memo(i, DAY, Optional.of("old"), "x".repeat(1 << 20))));
         }
 
-        cluster.fails(RuntimeException.class, "Records.deleteInBatches", cluster.records(Folder.class).delete("old"));
+        cluster.fails(
+                RuntimeException.class,
+                "Records.deleteInBatches",
+                cluster.records(Folder.class).delete("old"));
         assertTrue(cluster.join(cluster.records(Folder.class).deleteInBatches("old")));
-        assertEquals(10, cluster.join(memos.query(Memo::folderId).prefix((Object) null).count(TIMEOUT)));
+        assertEquals(
+                10,
+                cluster.join(memos.query(Memo::folderId).prefix((Object) null).count(TIMEOUT)));
     }
 
     @Tag("thorough")
@@ -405,13 +412,18 @@ class TablesTest {
         cluster.join(cluster.records(Owner.class).create("bert", BERT));
         Pet sold = new Pet("Leo", 1, "bert");
 
-        assertThrows(IllegalStateException.class, () -> cluster.transactions().run(tx -> {
-            tx.tell(
-                    tx.entityRefFor(Tables.keyOf(Pet.class), "leo"),
-                    new RecordCommand.Replace<>(
-                            RecordCommand.Replace.ANY_VERSION, Optional.empty(), sold, cluster.client().ignoreRef()));
-            return tx.delete(Owner.class, "anna");
-        }));
+        assertThrows(
+                IllegalStateException.class,
+                () -> cluster.transactions().run(tx -> {
+                    tx.tell(
+                            tx.entityRefFor(Tables.keyOf(Pet.class), "leo"),
+                            new RecordCommand.Replace<>(
+                                    RecordCommand.Replace.ANY_VERSION,
+                                    Optional.empty(),
+                                    sold,
+                                    cluster.client().ignoreRef()));
+                    return tx.delete(Owner.class, "anna");
+                }));
         assertEquals(1, count(cluster, Pet.class));
     }
 

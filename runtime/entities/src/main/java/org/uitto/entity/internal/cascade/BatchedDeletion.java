@@ -162,7 +162,9 @@ final class BatchedDeletion {
         }
         then(
                 transactions.call(new DeleteBatch(
-                        List.copyOf(batch.records), List.copyOf(batch.groups.subList(0, Math.max(1, count))), maxWrites)),
+                        List.copyOf(batch.records),
+                        List.copyOf(batch.groups.subList(0, Math.max(1, count))),
+                        maxWrites)),
                 done -> {
                     if (done == DeleteBatch.OUTDATED) {
                         restart(new ReplicationException.Conflict("The deletion of " + plan.root.type.name() + " \""

@@ -50,7 +50,8 @@ public final class CascadeClient implements Deletions, Extension {
                         plain.withIdempotencyKey(type.persistenceIdOf(id), own, "delete " + fingerprint.orElse("")))
                 .orElse(plain)
                 .call(new DeleteRecord(type.name(), id))
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withRemedy(StageFailures.causeOf(failure))));
+                .exceptionallyCompose(
+                        failure -> CompletableFuture.failedFuture(withRemedy(StageFailures.causeOf(failure))));
     }
 
     /** The leader does not know that an entry which exceeds its size is a cascade. */

@@ -23,7 +23,8 @@ import org.uitto.entity.transactions.Writes;
  * @param groups each has positions in {@code records}
  * @param maxWrites about how many records it changes, apart from the first group
  */
-public record DeleteBatch(List<Planned> records, List<List<Integer>> groups, int maxWrites) implements Procedure<Integer> {
+public record DeleteBatch(List<Planned> records, List<List<Integer>> groups, int maxWrites)
+        implements Procedure<Integer> {
     /** The result if a record has got another parent since the plan was made. Nothing is deleted then. */
     static final int OUTDATED = -1;
 

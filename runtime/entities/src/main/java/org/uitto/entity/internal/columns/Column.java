@@ -40,12 +40,21 @@ public record Column(String name, List<String> types, int integerDigits, int sca
                 : types.getFirst();
     }
 
+    /** Returns whether both have decimals, which must keep their different scales. Only such columns offer JSON instead. */
+    private boolean keepsOtherScaleThan(Column other) {
+        return types.contains(JSON)
+                && scale != other.scale
+                && integerDigits + scale > 0
+                && other.integerDigits + other.scale > 0;
+    }
+
     /** Returns a column that holds the values of both, such as those of two groups, or of two classes. */
     public Column merge(Column other) {
         // The shorter list has the better order, because more values have determined it.
         List<String> common = (other.types.size() < types.size() ? other.types : types)
                 .stream()
                         .filter(type -> types.contains(type) && other.types.contains(type))
+                        .filter(type -> !type.equals(DECIMAL) || !keepsOtherScaleThan(other))
                         .toList();
         Map<String, Column> merged = new LinkedHashMap<>();
         if (!common.isEmpty()) {

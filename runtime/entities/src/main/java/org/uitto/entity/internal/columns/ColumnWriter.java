@@ -89,6 +89,9 @@ abstract class ColumnWriter {
 
     private final Class<?> declared;
 
+    /** Whether a value also excludes the types from which no equal one can be read. */
+    boolean isExact;
+
     private ColumnWriter(Class<?> declared, List<String> types) {
         this.declared = declared;
         this.types = new ArrayList<>(types);
@@ -120,6 +123,20 @@ abstract class ColumnWriter {
     final IllegalArgumentException undeclared(Object value) {
         return new IllegalArgumentException(
                 "it has a " + value.getClass().getName() + " where its class declares a " + declared.getName());
+    }
+
+    /** Must precede the first value. */
+    final void keepExact() {
+        isExact = true;
+        types.removeAll(List.of(Column.INEXACT_TIMESTAMP, Column.INEXACT_INTERVAL));
+        if (types.contains(Column.DECIMAL)) {
+            types.add(Column.JSON); // Its numbers each have their own scale.
+        }
+        parts().forEach(ColumnWriter::keepExact);
+    }
+
+    List<ColumnWriter> parts() {
+        return List.of();
     }
 
     abstract void writePresent(Object value, StringBuilder json);
@@ -325,11 +342,14 @@ abstract class ColumnWriter {
             Object plain = value instanceof scala.math.ScalaNumber wrapper ? wrapper.underlying() : value;
             BigDecimal number = plain instanceof BigInteger integer ? new BigDecimal(integer) : (BigDecimal) plain;
             long digits = Math.min(Column.MAX_DIGITS + 1, (long) number.precision() - number.scale());
+            if (isExact && (number.scale() < 0 || (integerDigits + scale > 0 && number.scale() != scale))) {
+                types.remove(Column.DECIMAL);
+            }
             integerDigits = (int) Math.max(integerDigits, digits);
             scale = Math.max(scale, number.scale());
             boolean fits = digits <= Column.MAX_DIGITS && number.scale() <= Column.MAX_DIGITS;
             json.append('"')
-                    .append(fits ? number.toPlainString() : number.toString())
+                    .append(fits && !(isExact && number.scale() < 0) ? number.toPlainString() : number.toString())
                     .append('"');
         }
 
@@ -353,6 +373,8 @@ abstract class ColumnWriter {
             Object time = switch (value) {
                 case java.sql.Timestamp exact -> exact.toInstant();
                 case Date date -> Instant.ofEpochMilli(date.getTime());
+                case OffsetDateTime offset when isExact && !offset.getOffset().equals(ZoneOffset.UTC) -> offset;
+                case ZonedDateTime zoned when isExact && !zoned.getZone().equals(ZoneOffset.UTC) -> zoned;
                 case OffsetDateTime offset -> offset.toInstant();
                 case ZonedDateTime zoned -> zoned.toInstant();
                 default -> value;
@@ -374,7 +396,8 @@ abstract class ColumnWriter {
                 case LocalTime local -> onNanos(local.get(ChronoField.NANO_OF_SECOND));
                 case OffsetTime offset -> {
                     onNanos(offset.get(ChronoField.NANO_OF_SECOND));
-                    if (Math.abs(offset.getOffset().getTotalSeconds()) >= MAX_OFFSET_SECONDS) {
+                    // Parquet stores a time in UTC.
+                    if (Math.abs(offset.getOffset().getTotalSeconds()) >= (isExact ? 1 : MAX_OFFSET_SECONDS)) {
                         types.clear();
                     }
                     time = DateTimeFormatter.ISO_OFFSET_TIME.format(offset).replace("Z", "+00:00");
@@ -419,10 +442,16 @@ abstract class ColumnWriter {
         }
 
         private String textOf(Period period) {
-            if (Math.abs(period.toTotalMonths()) > Integer.MAX_VALUE) {
+            if (isExact && !period.normalized().equals(period)) {
+                types.clear();
+                return period.toString();
+            } else if (Math.abs(period.toTotalMonths()) > Integer.MAX_VALUE) {
                 types.clear();
             }
-            return period.toTotalMonths() + " months " + period.get(ChronoUnit.DAYS) + " days";
+            return (isExact
+                            ? period.getYears() + " years " + period.getMonths()
+                            : String.valueOf(period.toTotalMonths()))
+                    + " months " + period.get(ChronoUnit.DAYS) + " days";
         }
 
         private String textOf(Duration duration) {
@@ -447,6 +476,11 @@ abstract class ColumnWriter {
         Elements(ColumnWriter element) {
             super(Object.class, List.of(Column.LIST));
             this.element = element;
+        }
+
+        @Override
+        List<ColumnWriter> parts() {
+            return List.of(element);
         }
 
         @Override
@@ -487,6 +521,11 @@ abstract class ColumnWriter {
             super(Object.class, List.of(Column.MAP));
             this.keys = keys;
             this.values = values;
+        }
+
+        @Override
+        List<ColumnWriter> parts() {
+            return List.of(keys, values);
         }
 
         @Override
@@ -534,6 +573,11 @@ abstract class ColumnWriter {
             StringBuilder prefix = new StringBuilder(fields.isEmpty() ? "{" : ",");
             JsonWriter.appendString(prefix, unique);
             fields.add(new Field(unique, prefix.append(':').toString(), getter, writer));
+        }
+
+        @Override
+        List<ColumnWriter> parts() {
+            return fields.stream().map(Field::writer).toList();
         }
 
         private boolean has(String name) {

@@ -44,7 +44,7 @@ public final class RowReader {
 
     private RowReader(Class<?> declared) {
         this.declared = declared;
-        Map<Class<?>, Column> byClass = new RowWriter(declared).columnsByClass();
+        Map<Class<?>, Column> byClass = new RowWriter(declared, false).columnsByClass();
         Map<String, Column> merged = new LinkedHashMap<>();
         byClass.values().stream()
                 .flatMap(shape -> shape.parts().stream().skip(1))

@@ -18,11 +18,17 @@ public final class RowWriter {
     private record Shape(int number, ColumnWriter.Struct columns) {}
 
     private final Class<?> declared;
+    private final boolean isExact;
     private final Map<Class<?>, Shape> shapes = new LinkedHashMap<>();
 
-    /** The declared class and its subclasses have shapes from the start, so that an empty table has columns. */
-    public RowWriter(Class<?> declared) {
+    /**
+     * The declared class and its subclasses have shapes from the start, so that an empty table has columns.
+     *
+     * @param isExact whether a column is text rather than of a type that would change a value
+     */
+    public RowWriter(Class<?> declared, boolean isExact) {
         this.declared = declared;
+        this.isExact = isExact;
         shapeOf(Done.class);
         if (declared != Object.class) {
             Stream.concat(
@@ -62,6 +68,9 @@ public final class RowWriter {
             row.addFieldsOf(type, state, Set.of());
         } else {
             row.add("state", state, ColumnWriter.of(type));
+        }
+        if (isExact) {
+            row.keepExact();
         }
         return row;
     }

@@ -21,6 +21,7 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.format.ResolverStyle;
+import java.time.temporal.ChronoUnit;
 import java.time.temporal.TemporalAccessor;
 import java.util.Base64;
 import java.util.Date;
@@ -104,10 +105,10 @@ public final class ScalarReader {
         PARSERS.put(LocalDateTime.class, ScalarReader::local);
         PARSERS.put(
                 Instant.class,
-                text -> text.startsWith("+") && text.endsWith("Z")
+                text -> (text.startsWith("+") || text.startsWith("-")) && text.endsWith("Z")
                         ? Instant.parse(text)
                         : zoned(text).toInstant());
-        PARSERS.put(Date.class, text -> Date.from(zoned(text).toInstant()));
+        PARSERS.put(Date.class, ScalarReader::utilDate);
         PARSERS.put(OffsetDateTime.class, text -> zoned(text).toOffsetDateTime());
         PARSERS.put(ZonedDateTime.class, ScalarReader::zoned);
         PARSERS.put(Year.class, text -> Year.of(decimal(text).intValueExact()));
@@ -224,10 +225,12 @@ public final class ScalarReader {
             case "inf", "infinity" -> parser.apply("Infinity");
             case "-inf", "-infinity" -> parser.apply("-Infinity");
             default -> {
-                var _ = decimal(text); // The parser also takes Java's literals, such as 1d.
+                BigDecimal exact = decimal(text); // The parser also takes Java's literals, such as 1d.
                 Number number = parser.apply(text);
                 if (Double.isInfinite(number.doubleValue())) {
                     throw new Explained("is too large");
+                } else if (number.doubleValue() == 0 && exact.signum() != 0) {
+                    throw new Explained("is too small");
                 }
                 yield number;
             }
@@ -236,6 +239,9 @@ public final class ScalarReader {
 
     /** Reads a date with an optional time, offset and zone. */
     private static TemporalAccessor timestamp(String text) {
+        if (text.length() == 10 && text.charAt(4) == '-' && text.charAt(7) == '-') { // The parser is much slower.
+            return LocalDateTime.of(digitsIn(text, 0, 4), digitsIn(text, 5, 7), digitsIn(text, 8, 10), 0, 0);
+        }
         int end = Math.max(text.indexOf(' '), text.indexOf('T', 0, Math.min(text.length(), 17)));
         if (text.endsWith("]")) {
             return ZonedDateTime.parse(text);
@@ -247,6 +253,10 @@ public final class ScalarReader {
         return time instanceof OffsetTime offset
                 ? date.atTime(offset).toZonedDateTime()
                 : date.atTime((LocalTime) time);
+    }
+
+    private static int digitsIn(String text, int start, int end) {
+        return Integer.parseUnsignedInt(text, start, end, 10);
     }
 
     private static LocalDateTime local(String text) {
@@ -262,6 +272,14 @@ public final class ScalarReader {
             throw new Explained("has a time of day, which its field would lose");
         }
         return local.toLocalDate();
+    }
+
+    private static Date utilDate(String text) {
+        Instant instant = zoned(text).toInstant();
+        if (!instant.truncatedTo(ChronoUnit.MILLIS).equals(instant)) {
+            throw new Explained("has parts of a millisecond, which its field would lose");
+        }
+        return Date.from(instant);
     }
 
     /** A time without an offset is in UTC, as in SQL. */

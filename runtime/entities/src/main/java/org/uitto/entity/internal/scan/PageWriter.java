@@ -146,8 +146,8 @@ final class PageWriter implements ChunkWriter.Pages {
 
     private Chunk lines(int selection, int lengthBytes) {
         HeldEntities own = held.get(selection);
-        if (rows == null && (format == Format.ROWS || format == Format.COLUMNS)) {
-            rows = new RowWriter(own.type().stateClass().get());
+        if (rows == null && (format == Format.ROWS || format == Format.EXACT_ROWS || format == Format.COLUMNS)) {
+            rows = new RowWriter(own.type().stateClass().get(), format == Format.EXACT_ROWS);
         }
         ExportWriter lines = new ExportWriter(
                 system, format == Format.EXPORT_WITH_TYPE ? own.key().name() : "");

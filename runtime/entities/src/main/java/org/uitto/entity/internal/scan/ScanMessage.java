@@ -35,7 +35,9 @@ public interface ScanMessage {
         /** No text, but a serialized {@link StatePage} for each page. Only for records, and needs no login. */
         RECORDS,
         /** None; only the {@link Chunk#shapes}. */
-        COLUMNS
+        COLUMNS,
+        /** Like {@link #ROWS}, but with columns that change no value. It needs protocol version 9. */
+        EXACT_ROWS
     }
 
     /**

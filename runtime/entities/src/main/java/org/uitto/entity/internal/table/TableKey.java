@@ -45,7 +45,8 @@ public sealed interface TableKey {
         String plain = name.replaceAll("[^A-Za-z0-9._-]", "_");
         return plain.equals(name) && name.length() <= 80
                 ? name
-                : plain.substring(0, Math.min(plain.length(), 71)) + "-" + HexFormat.of().toHexDigits(name.hashCode());
+                : plain.substring(0, Math.min(plain.length(), 71)) + "-"
+                        + HexFormat.of().toHexDigits(name.hashCode());
     }
 
     /** Throws unless each field can be a part of a key. */

@@ -16,7 +16,7 @@
   <artifactId>uitto-conduit-sample</artifactId>
   <version>0.9.0</version>
   <name>Uitto Conduit sample</name>
-  <description>The backend of a blogging site, with records, unique keys and views.</description>
+  <description>The backend of a blogging site, with tables.</description>
 
   <properties>
     <java.version>25</java.version>

@@ -17,7 +17,7 @@ public @interface UniqueKey {
     /** The further fields of the key. */
     String[] with() default {};
 
-    /** Whether strings are compared in lower case. */
+    /** Whether strings are compared in lower case, and in Unicode's normal form NFC, so that an accent may be a character of its own. */
     boolean ignoreCase() default false;
 
     /** The name of the constraint, to adopt an existing one. By default, it consists of the fields. */

@@ -118,7 +118,7 @@ class ArticlesController {
         Instant now = Instant.now();
         Content content = filled(id, new Content("", "", "", "", List.of(), now), body, now);
         Article article = new Article(id, user.id(), now, content, Set.of());
-        storage.articles.create(id, article);
+        storage.articles().create(id, article);
         return single(article, Optional.of(user));
     }
 
@@ -141,7 +141,7 @@ class ArticlesController {
         User user = authentication.user(request);
         Article article = articleAt(storage, slug);
         requireAuthor(user, article.authorId(), "article");
-        storage.deleteArticle(article.id());
+        storage.articles().deleteInBatches(article.id());
     }
 
     @RequestMapping(
@@ -158,17 +158,20 @@ class ArticlesController {
     }
 
     static Article articleAt(Storage storage, String slug) {
-        return found(storage.articles.find(Article.SLUG, Key.of(slug)), "article");
+        return found(storage.articles().find(Article.SLUG, Key.of(slug)), "article");
     }
 
     private Map<String, Shown> changed(String slug, User user, UnaryOperator<Article> change) {
         String id = articleAt(storage, slug).id();
-        return single(found(storage.articles.update(id, change), "article"), Optional.of(user));
+        return single(found(storage.articles().update(id, change), "article"), Optional.of(user));
     }
 
     /** An unknown name gets an id that matches no article. */
     private String idOf(String username) {
-        return storage.users.find(User.NAME, User.keyOf(username)).map(User::id).orElse("");
+        return storage.users()
+                .findBy(User::username, username.strip())
+                .map(User::id)
+                .orElse("");
     }
 
     private static void requirePage(int offset, int limit) {

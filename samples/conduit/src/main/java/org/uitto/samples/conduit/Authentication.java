@@ -14,19 +14,11 @@ import javax.crypto.Mac;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.context.annotation.Bean;
 import org.springframework.stereotype.Component;
 import org.springframework.web.context.request.WebRequest;
-import org.uitto.entity.Entity;
-import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.Table;
 import org.uitto.entity.records.BlockingRecords;
-import org.uitto.entity.records.RecordBehavior;
-import org.uitto.entity.records.RecordCommand;
-import org.uitto.entity.records.Records;
-import org.uitto.kryo.KryoSerializable;
-import org.uitto.samples.conduit.storage.Storage;
 import org.uitto.samples.conduit.storage.User;
 
 /** Hashes passwords with PBKDF2, and issues and checks JSON Web Tokens. */
@@ -37,24 +29,21 @@ final class Authentication {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     /** The key that signs the tokens. The first node that needs it creates it for all. */
-    record SigningKey(String secret) implements KryoSerializable {}
-
-    private static final EntityTypeKey<RecordCommand<SigningKey>> KEY = RecordBehavior.typeKey("SigningKey");
+    @Table
+    record SigningKey(String secret) {}
 
     private final BlockingRecords<User> users;
     private final BlockingRecords<SigningKey> keys;
     private final int iterations;
     private volatile String secret = "";
 
-    Authentication(ActorSystem<?> system, Storage storage, @Value("${conduit.hash-iterations}") int iterations) {
-        this.users = storage.users;
-        this.keys = Records.of(system, KEY).blocking();
+    Authentication(
+            BlockingRecords<User> users,
+            BlockingRecords<SigningKey> keys,
+            @Value("${conduit.hash-iterations}") int iterations) {
+        this.users = users;
+        this.keys = keys;
         this.iterations = iterations;
-    }
-
-    @Bean
-    static Entity<?, ?> signingKeyType() {
-        return Entity.of(KEY, context -> new RecordBehavior<SigningKey>(context) {});
     }
 
     String hashOf(String password) {

@@ -42,7 +42,7 @@ class CommentsController {
 
     @GetMapping
     Map<String, List<Shown>> list(WebRequest request, @PathVariable String slug) {
-        List<Comment> comments = storage.commentsOf(articleAt(storage, slug));
+        var comments = storage.commentsOf(articleAt(storage, slug));
         var authors = Profile.ofAll(storage, comments.stream().map(Comment::authorId), authentication.viewer(request));
         return Map.of(
                 "comments",
@@ -63,8 +63,8 @@ class CommentsController {
     void delete(WebRequest request, @PathVariable String slug, @PathVariable int number) {
         User user = authentication.user(request);
         String id = Comment.idOf(articleAt(storage, slug).id(), number);
-        requireAuthor(user, found(storage.comments.get(id), "comment").authorId(), "comment");
-        storage.comments.delete(id);
+        requireAuthor(user, found(storage.comments().get(id), "comment").authorId(), "comment");
+        storage.comments().delete(id);
     }
 
     private static Shown shown(Comment comment, Profile author) {

@@ -22,7 +22,7 @@ record Profile(String username, String bio, String image, boolean following) {
         List<String> ids = userIds.distinct().toList();
         Map<String, User> users = new HashMap<>();
         for (int i = 0; i < ids.size(); i += Records.MAX_IDS) {
-            users.putAll(storage.users.getAll(ids.subList(i, Math.min(ids.size(), i + Records.MAX_IDS))));
+            users.putAll(storage.users().getAll(ids.subList(i, Math.min(ids.size(), i + Records.MAX_IDS))));
         }
         // An operator may have deleted or erased an author.
         return id -> users.containsKey(id) ? of(users.get(id), viewer) : new Profile("(deleted)", "", "", false);

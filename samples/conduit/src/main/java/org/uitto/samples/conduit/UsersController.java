@@ -60,7 +60,7 @@ class UsersController {
         Form form = given(body.user(), "user");
         User blank = new User(UUID.randomUUID().toString(), "", "", "", "", "", Set.of());
         User user = filled(blank, form, Optional.of(hashOf(form.password())));
-        storage.users.create(user.id(), user);
+        storage.users().create(user.id(), user);
         return accountOf(user);
     }
 
@@ -69,7 +69,7 @@ class UsersController {
         Form form = given(body.user(), "user");
         String email = text("email", form.email(), "", 254);
         String password = text("password", form.password(), "", 1_000);
-        Optional<User> user = storage.users.find(User.EMAIL, User.keyOf(email));
+        Optional<User> user = storage.users().findBy(User::email, email.strip());
         return accountOf(user.filter(known -> authentication.hasPassword(known, password))
                 .orElseThrow(() -> new Refusal(401, "credentials", "invalid")));
     }
@@ -84,7 +84,7 @@ class UsersController {
         String id = authentication.user(request).id();
         Form form = given(body.user(), "user");
         Optional<String> hash = Optional.ofNullable(form.password()).map(this::hashOf);
-        Optional<User> updated = storage.users.update(id, old -> filled(old, form, hash));
+        Optional<User> updated = storage.users().update(id, old -> filled(old, form, hash));
         return accountOf(found(updated, "user"));
     }
 
@@ -100,13 +100,16 @@ class UsersController {
         String id = authentication.user(request).id();
         User author = named(username);
         boolean follows = method.equals(HttpMethod.POST);
-        Optional<User> viewer = storage.users.update(
-                id, old -> old.withFollowing(edited("authors", old.following(), author.id(), follows, MAX_FOLLOWED)));
+        Optional<User> viewer = storage.users()
+                .update(
+                        id,
+                        old -> old.withFollowing(
+                                edited("authors", old.following(), author.id(), follows, MAX_FOLLOWED)));
         return Map.of("profile", Profile.of(author, viewer));
     }
 
     private User named(String username) {
-        return found(storage.users.find(User.NAME, User.keyOf(username)), "profile");
+        return found(storage.users().findBy(User::username, username.strip()), "profile");
     }
 
     private String hashOf(@Nullable String password) {

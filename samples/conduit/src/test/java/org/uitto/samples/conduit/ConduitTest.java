@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.annotation.DirtiesContext;
-import org.uitto.entity.records.RecordBehavior;
 import org.uitto.entity.records.Records;
 import org.uitto.samples.conduit.Client.Response;
 import org.uitto.samples.conduit.storage.Article;
@@ -133,10 +132,9 @@ class ConduitTest {
     void anArticleIsDeletedWithAnyNumberOfComments(@Autowired Storage storage, @Autowired ActorSystem<?> system) {
         String other = publish(anna, "Other", "");
         bert.send("POST " + other + "/comments {'comment':{'body':'Stays'}}").expect(200);
-        Records<Comment> comments =
-                Records.of(system, RecordBehavior.<Comment>typeKey("Comment")).withTimeout(Client.TIMEOUT);
+        Records<Comment> comments = Records.of(system, Comment.class).withTimeout(Client.TIMEOUT);
 
-        for (int count : List.of(0, 998, 999, 2_100)) {
+        for (int count : List.of(0, 999, 1_000, 2_100)) {
             String path = publish(anna, "A", "");
             Article article = ArticlesController.articleAt(storage, path.substring(path.lastIndexOf('/') + 1));
             // Comments with equal times have equal keys in the view.
@@ -154,7 +152,7 @@ class ConduitTest {
             guest.send("GET " + path).expect(404);
             assertThat(storage.addComment(article.id(), article.authorId(), "Late"))
                     .isEmpty();
-            assertThat(storage.comments.all().values())
+            assertThat(storage.comments().all().values())
                     .as("after %s comments", count)
                     .extracting(Comment::body)
                     .containsExactly("Stays");
@@ -180,7 +178,7 @@ class ConduitTest {
                 anna.send("DELETE " + path).expect(200);
 
                 racers.forEach(statuses -> assertThat(statuses.join()).isSubsetOf(200, 404));
-                assertThat(storage.comments.all()).isEmpty();
+                assertThat(storage.comments().all()).isEmpty();
             }
         } finally {
             threads.shutdownNow();

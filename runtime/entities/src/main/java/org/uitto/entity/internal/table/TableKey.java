@@ -1,5 +1,6 @@
 package org.uitto.entity.internal.table;
 
+import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -142,7 +143,9 @@ public sealed interface TableKey {
 
         private Key encode(List<@Nullable Object> values) {
             if (ignoresCase) {
-                values.replaceAll(value -> value instanceof String text ? text.toLowerCase(Locale.ROOT) : value);
+                values.replaceAll(value -> value instanceof String text
+                        ? Normalizer.normalize(text.toLowerCase(Locale.ROOT), Normalizer.Form.NFC)
+                        : value);
             }
             return Key.of(values.toArray());
         }

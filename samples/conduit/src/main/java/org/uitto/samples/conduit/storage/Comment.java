@@ -1,23 +1,22 @@
 package org.uitto.samples.conduit.storage;
 
+import static org.uitto.entity.References.OnDelete.CASCADE;
+
 import java.time.Instant;
-import java.util.List;
-import org.apache.pekko.Done;
-import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.Key;
-import org.uitto.entity.View;
-import org.uitto.entity.records.RecordBehavior;
-import org.uitto.entity.records.RecordCommand;
-import org.uitto.kryo.KryoSerializable;
+import org.uitto.entity.Indexed;
+import org.uitto.entity.References;
+import org.uitto.entity.Table;
 
 /** A comment. Its number is unique within its article. */
-public record Comment(String articleId, int number, String authorId, Instant createdAt, String body)
-        implements KryoSerializable {
-    static final EntityTypeKey<RecordCommand<Comment>> KEY = RecordBehavior.typeKey("Comment");
+@Table
+public record Comment(
+        @References(to = Article.class, onDelete = CASCADE) @Indexed(then = "createdAt")
+        String articleId,
 
-    static final View<Comment, Done> BY_ARTICLE = View.of(
-            KEY, "by-article", 1, (_, comment) -> List.of(View.row(Key.of(comment.articleId, comment.createdAt))));
-
+        int number,
+        String authorId,
+        Instant createdAt,
+        String body) {
     public static String idOf(String articleId, int number) {
         return articleId + "/" + number;
     }

@@ -1,4 +1,4 @@
-/** The storage layer: records, unique keys and views. */
+/** The storage layer: the tables and their queries. */
 @NullMarked
 package org.uitto.samples.conduit.storage;
 

@@ -37,6 +37,7 @@ class ArtifactsByMavenTest {
                 requires org.uitto.persistence;
                 requires pekko.actor;
                 requires pekko.actor.typed;
+                requires pekko.stream;
                 requires scala.library;
                 requires typesafe.config;
             }
@@ -156,6 +157,7 @@ class ArtifactsByMavenTest {
         Tutorial tutorial = new Tutorial();
         tutorial.writeTo(project);
         Files.writeString(project.resolve("src/main/java/module-info.java"), MODULE_DESCRIPTOR);
+        Files.createDirectories(project.resolve("data"));
 
         maven.run(project, "mvn -q compile " + CLASS_PATH + " -DincludeScope=runtime -Dmdep.outputFile=runtime.txt");
 

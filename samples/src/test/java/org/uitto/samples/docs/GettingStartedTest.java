@@ -62,49 +62,63 @@ class GettingStartedTest {
 
     @Tag("thorough")
     @Test
-    void theNodesOfTheGuideAgreeOnTheirBalance() throws IOException, InterruptedException {
+    void threeNodesShareThePollAndThenTheWallet() throws IOException, InterruptedException {
         compile();
         createDirectories("NODE=a");
+        List<String> names = List.of("a", "b", "c");
         List<Process> nodes = new ArrayList<>();
         try {
-            List<String> names = List.of("a", "b", "c");
-            for (String node : names) {
-                nodes.add(start(node, Map.of("NODE", node), "-Dconfig.resource=three-nodes.conf", "com.example.Node"));
-            }
+            // The first node is alone for longer than a live query waits, as when a reader opens the terminals slowly.
+            nodes.add(startMember("a", "Poll", "-Duitto.proxy.give-up-after=3s"));
+            nodes.getFirst().outputWriter(UTF_8).append("early\n").flush();
+            waitAtMost(Duration.ofMinutes(2))
+                    .timeoutMessage(() -> read("a"))
+                    .until(() -> read("a").contains("NotLeader"));
+            nodes.add(startMember("b", "Poll"));
+            nodes.add(startMember("c", "Poll"));
+            Tutorial.vote(nodes.get(1), output("b"), 1);
+            Tutorial.vote(nodes.get(2), output("c"), 2);
+            Tutorial.awaitVotes(output("a"), 2);
+            nodes.getFirst().destroyForcibly().waitFor();
+            Tutorial.vote(nodes.get(1), output("b"), 3);
+            Tutorial.awaitVotes(output("c"), 3);
 
+            kill(nodes);
+            for (String node : names) {
+                nodes.add(startMember(node, "Node"));
+            }
             for (int i = 0; i < 3; i++) {
                 assertEquals(
                         "The balance is " + (i + 1) * 100, Tutorial.deposit(nodes.get(i), output(names.get(i)), 100));
             }
-            nodes.get(0).destroyForcibly().waitFor();
-            assertEquals("The balance is 400", Tutorial.deposit(nodes.get(1), output("b"), 100));
-
-            Process ranking =
-                    start("ranking", Map.of("NODE", "a"), "-Dconfig.resource=three-nodes.conf", "com.example.Ranking");
-            nodes.add(ranking);
-            waitAtMost(Duration.ofMinutes(2))
-                    .pollInterval(Duration.ofSeconds(1))
-                    .timeoutMessage(() -> read("ranking"))
-                    .until(() -> {
-                        ranking.outputWriter(UTF_8).append("bob 0\n").flush();
-                        return read("ranking").contains("[anna 400, bob 0]");
-                    });
         } finally {
-            for (Process node : nodes) {
-                node.destroyForcibly().waitFor();
-            }
+            kill(nodes);
+        }
+    }
+
+    private Process startMember(String node, String main, String... options) throws IOException {
+        Stream<String> rest = Stream.of("-Dconfig.resource=three-nodes.conf", "com.example." + main);
+        return start(
+                node,
+                Map.of("NODE", node),
+                Stream.concat(Stream.of(options), rest).toArray(String[]::new));
+    }
+
+    private static void kill(List<Process> nodes) throws InterruptedException {
+        while (!nodes.isEmpty()) {
+            nodes.removeLast().destroyForcibly().waitFor();
         }
     }
 
     @Tag("thorough")
     @Test
-    void oneNodeWithOneLineOfConfigurationKeepsItsBalanceAndPays() throws IOException, InterruptedException {
+    void oneNodeWithOneLineOfConfigurationKeepsItsVotes() throws IOException, InterruptedException {
         compile();
         assertEquals(
                 1,
                 Files.readAllLines(folder.resolve("src/main/resources/application.conf"))
                         .size());
-        Process refused = start("refused", Map.of(), tutorial.freePortOption(), "com.example.Node");
+        Process refused = start("refused", Map.of(), tutorial.freePortOption(), "com.example.Poll");
         try {
             waitAtMost(Duration.ofMinutes(2))
                     .timeoutMessage(() -> read("refused"))
@@ -115,10 +129,10 @@ class GettingStartedTest {
         }
         createDirectories("mkdir data");
 
-        for (String balance : List.of("The balance is 100", "The balance is 200")) {
-            Process node = start("single", Map.of(), tutorial.freePortOption(), "com.example.Node");
+        for (int vote = 1; vote <= 2; vote++) {
+            Process node = start("single", Map.of(), tutorial.freePortOption(), "com.example.Poll");
             try {
-                assertEquals(balance, Tutorial.deposit(node, output("single"), 100));
+                Tutorial.vote(node, output("single"), vote);
                 assertFalse(read("single").contains("@KeepEvents"), () -> read("single"));
                 assertFalse(read("single").contains("WARNING:"), () -> read("single"));
                 assertFalse(read("single").contains("SLF4J"), () -> read("single"));
@@ -126,29 +140,6 @@ class GettingStartedTest {
                 node.destroyForcibly().waitFor();
             }
         }
-
-        Process shop = start("shop", Map.of(), tutorial.freePortOption(), "com.example.Shop");
-        try {
-            awaitOrder(shop, "nothing 0", "Anna has bought nothing"); // The node is starting.
-            for (String reply : List.of("Anna has bought tea", "Refused")) {
-                shop.outputWriter(UTF_8).append("tea 150\n").flush();
-                waitAtMost(Duration.ofMinutes(2))
-                        .timeoutMessage(() -> read("shop"))
-                        .until(() -> read("shop").contains(reply));
-            }
-        } finally {
-            shop.destroyForcibly().waitFor();
-        }
-    }
-
-    private void awaitOrder(Process shop, String order, String reply) {
-        waitAtMost(Duration.ofMinutes(2))
-                .pollInterval(Duration.ofSeconds(1))
-                .timeoutMessage(() -> read("shop"))
-                .until(() -> {
-                    shop.outputWriter(UTF_8).append(order + "\n").flush();
-                    return read("shop").contains(reply);
-                });
     }
 
     /** The file of the deployment page replaces the tutorial's {@code application.conf}. */
@@ -181,9 +172,7 @@ class GettingStartedTest {
             assertTrue(read("c").contains("Transfer: Balance[cents=30]"), () -> read("c"));
             assertEquals("The balance is 70", Tutorial.deposit(nodes.get(1), output("b"), 0));
         } finally {
-            for (Process node : nodes) {
-                node.destroyForcibly().waitFor();
-            }
+            kill(nodes);
         }
     }
 
@@ -227,7 +216,7 @@ class GettingStartedTest {
                 .map(Path::toString)
                 .filter(file -> file.endsWith(".java"))
                 .toList();
-        assertEquals(5, sources.size(), sources.toString());
+        assertEquals(4, sources.size(), sources.toString());
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         List<String> arguments = new ArrayList<>(List.of(
                 "--release",

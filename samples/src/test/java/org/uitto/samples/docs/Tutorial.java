@@ -43,6 +43,20 @@ final class Tutorial {
         return withFreePorts("-Dpekko.remote.artery.canonical.port=7351");
     }
 
+    /** Votes for tea at a node of the poll, once its live query shows the votes before that one. */
+    static void vote(Process node, Path output, int number) throws IOException {
+        awaitVotes(output, number - 1);
+        node.outputWriter(StandardCharsets.UTF_8).append("tea\n").flush();
+        awaitVotes(output, number);
+    }
+
+    static void awaitVotes(Path output, int count) {
+        String line = count == 0 ? "Top ten: []" : "Top ten: [Choice[name=tea, votes=" + count + "]]";
+        waitAtMost(TIMEOUT)
+                .timeoutMessage(() -> MavenSandbox.read(output))
+                .until(() -> MavenSandbox.read(output).contains(line));
+    }
+
     /** Enters {@code cents} at a node, once it accepts deposits, and returns what it prints to {@code output} in reply. */
     static String deposit(Process node, Path output, long cents) throws IOException {
         long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();

@@ -38,8 +38,7 @@ class TutorialByMavenTest {
     private Path folder = Path.of("");
 
     @Test
-    void theTutorialReachesTheThirdDepositWithinMinutes(TestReporter reporter)
-            throws IOException, InterruptedException {
+    void theTutorialReachesTheThirdVoteWithinMinutes(TestReporter reporter) throws IOException, InterruptedException {
         MavenSandbox maven = new MavenSandbox(folder);
         Matcher library = LIBRARY.matcher(Tutorial.text());
         assertTrue(library.find());
@@ -65,7 +64,7 @@ class TutorialByMavenTest {
                         .matcher(tests)
                         .find(),
                 tests);
-        List<String> one = commands("compile exec:java -Dexec.mainClass=com.example.Node");
+        List<String> one = commands("compile exec:java -Dexec.mainClass=com.example.Poll");
         maven.run(project, one.getFirst());
         runNodes(maven, project, List.of(one.getLast() + " " + tutorial.freePortOption()));
         List<String> three = commands("NODE=a");
@@ -73,7 +72,7 @@ class TutorialByMavenTest {
         runNodes(maven, project, three.subList(1, three.size()));
 
         long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
-        reporter.publishEntry("from an empty folder to the third deposit", seconds + " s");
+        reporter.publishEntry("from an empty folder to the third vote", seconds + " s");
 
         runPackagedNodes(maven, project);
     }
@@ -113,7 +112,7 @@ class TutorialByMavenTest {
                 .toList();
     }
 
-    /** Runs each node as in its own terminal, and deposits 100 cents at each. */
+    /** Runs each node as in its own terminal, and votes at each, or deposits 100 cents if it is no poll. */
     private void runNodes(MavenSandbox maven, Path project, List<String> lines)
             throws IOException, InterruptedException {
         List<Path> terminals = new ArrayList<>();
@@ -126,7 +125,12 @@ class TutorialByMavenTest {
                 nodes.add(maven.start(project, terminal, node));
             }
             for (int i = 0; i < nodes.size(); i++) {
-                assertEquals("The balance is " + (i + 1) * 100, Tutorial.deposit(nodes.get(i), terminals.get(i), 100));
+                if (lines.get(i).contains("com.example.Poll")) {
+                    Tutorial.vote(nodes.get(i), terminals.get(i), i + 1);
+                } else {
+                    assertEquals(
+                            "The balance is " + (i + 1) * 100, Tutorial.deposit(nodes.get(i), terminals.get(i), 100));
+                }
                 String output = MavenSandbox.read(terminals.get(i));
                 assertFalse(output.contains("WARNING:"), output);
             }

@@ -44,7 +44,7 @@ interface Reads {
                                 + ", which needs a replica whose release has the"
                                 + " procedure's class. Finish the rolling update, and repeat it."
                         : "Only a procedure that is passed to Transactions.read can stream " + type.name()
-                                + ". To change many records, see \"Large cascades\" in docs/guide/transactions.md."));
+                                + ". To change many records, see \"Bulk work\" in docs/guide/recipes.md."));
     }
 
     /** Called for each read that the attempt has served from its own cache. */

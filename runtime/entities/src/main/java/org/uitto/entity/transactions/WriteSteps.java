@@ -34,8 +34,7 @@ final class WriteSteps implements Writes {
         READ
     }
 
-    static final String DEFAULT_REMEDY =
-            "Divide the work into several; see \"Large cascades\" in docs/guide/transactions.md.";
+    static final String DEFAULT_REMEDY = "Divide the work into several; see \"Bulk work\" in docs/guide/recipes.md.";
 
     final Purpose purpose;
     final List<TransactionStep> steps = new ArrayList<>(4);
@@ -139,7 +138,7 @@ final class WriteSteps implements Writes {
         return abort(
                 new IllegalStateException(
                         "A transaction cannot read more than " + ViewQuery.MAX_PAGE_ROWS + " " + subject
-                                + " at once. Use list with a limit, or stream in a procedure that only reads; see \"Large cascades\" in docs/guide/transactions.md."));
+                                + " at once. Use list with a limit, or stream in a procedure that only reads; see \"Bulk work\" in docs/guide/recipes.md."));
     }
 
     void requireOpen() {

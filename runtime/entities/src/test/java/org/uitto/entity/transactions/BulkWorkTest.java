@@ -20,13 +20,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.uitto.entity.ViewQuery;
 import org.uitto.entity.ViewRow;
 import org.uitto.entity.records.Records;
 import org.uitto.entity.transactions.Clinic.Pet;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.ReplicationException.Rejected;
 
-/** Has the recipes for bulk work of {@code docs/guide/records.md}. */
+/** Has the recipes for bulk work of {@code docs/guide/recipes.md}. */
 @Tag("thorough")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BulkWorkTest {
@@ -69,9 +70,9 @@ class BulkWorkTest {
                 .join();
     }
 
-    private List<String> addTitles(String ownerId) {
+    private List<String> addTitles(ViewQuery<?> query) {
         return forEach(
-                pets.query(Pet.BY_OWNER).prefix(ownerId).source(TIMEOUT).map(ViewRow::entityId),
+                query.source(TIMEOUT).map(ViewRow::entityId),
                 id -> transactions
                         .withIdempotencyKey("add-titles", id, "add-title")
                         .call(new AddTitle(id)));
@@ -90,7 +91,7 @@ class BulkWorkTest {
         forEach(Source.range(0, 1_200), i -> pets.create("pet-" + i, new Pet("anna", i == 0 ? "" : "Rex")));
 
         for (int run = 0; run < 2; run++) {
-            List<String> problems = addTitles("anna");
+            List<String> problems = addTitles(pets.query(Pet.BY_OWNER).prefix("anna"));
 
             assertEquals(1, problems.size(), problems::toString);
             assertTrue(problems.getFirst().matches("pet-0: .*It has no name"), problems::toString);

@@ -92,11 +92,18 @@ class LargeLogsPageTest {
         return transactions
                 .in(cell.name())
                 .withIdempotencyKey(tenant, orderId, product)
-                .run(tx -> {
-                    tx.create(cell.orders(), orderId, new Order(tenant));
-                    tx.create(cell.lines(), orderId + "/1", new Line(product));
-                    return orderId;
-                });
+                .blocking()
+                .call(new PlaceOrder(cell.name(), tenant, orderId, product));
+    }
+
+    record PlaceOrder(String cellName, String tenant, String orderId, String product) implements Procedure<String> {
+        @Override
+        public String run(Transaction tx) {
+            Cell cell = Cell.named(cellName);
+            tx.create(cell.orders(), orderId, new Order(tenant));
+            tx.create(cell.lines(), orderId + "/1", new Line(product));
+            return orderId;
+        }
     }
 
     record Create(String cell, String id) implements Procedure<Boolean> {

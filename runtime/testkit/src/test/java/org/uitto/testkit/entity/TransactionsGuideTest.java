@@ -1,98 +1,93 @@
 package org.uitto.testkit.entity;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.summingLong;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.typesafe.config.ConfigFactory;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.pattern.StatusReply;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.uitto.entity.Entity;
 import org.uitto.entity.EntityRef;
-import org.uitto.entity.EntityTypeKey;
-import org.uitto.entity.records.RecordBehavior;
-import org.uitto.entity.records.RecordCommand;
+import org.uitto.entity.Table;
+import org.uitto.entity.ViewPage;
+import org.uitto.entity.ViewRow;
+import org.uitto.entity.records.Tables;
 import org.uitto.entity.transactions.Account;
 import org.uitto.entity.transactions.Account.Credit;
 import org.uitto.entity.transactions.Account.Deposit;
 import org.uitto.entity.transactions.Account.GetBalance;
 import org.uitto.entity.transactions.Account.Withdraw;
 import org.uitto.entity.transactions.Clinic;
-import org.uitto.entity.transactions.Clinic.Owner;
-import org.uitto.entity.transactions.Clinic.Pet;
 import org.uitto.entity.transactions.Procedure;
 import org.uitto.entity.transactions.Transaction;
 import org.uitto.entity.transactions.Transactions;
-import org.uitto.internal.testing.Seeds;
 import org.uitto.kryo.KryoSerializable;
-import org.uitto.testkit.Faults;
+import org.uitto.testkit.entity.TablesGuideTest.Owner;
+import org.uitto.testkit.entity.TablesGuideTest.Pet;
 
-/** Has the examples of {@code docs/guide/transactions.md}. */
+/** Has the examples of {@code docs/guide/transactions.md}, and the procedures of {@code live-queries.md} and {@code sql.md}. */
 class TransactionsGuideTest {
-    record AddPet(String id, Pet pet) implements Procedure<Boolean> {
-        @Override
-        public Boolean run(Transaction tx) {
-            if (tx.get(Owner.KEY, pet.ownerId()).isEmpty()) {
-                return false;
-            }
-            tx.create(Pet.KEY, id, pet);
-            return true;
-        }
-    }
-
-    record DeleteOwner(String id) implements Procedure<Boolean> {
-        @Override
-        public Boolean run(Transaction tx) {
-            Map<String, Pet> pets = tx.list(tx.query(Pet.BY_OWNER).prefix(id), 500);
-            pets.keySet().forEach(pet -> tx.delete(Pet.KEY, pet));
-            if (pets.size() < 500) {
-                tx.delete(Owner.KEY, id);
-            }
-            return pets.size() < 500;
-        }
-    }
-
-    record Counter(long last) implements KryoSerializable {
-        static final EntityTypeKey<RecordCommand<Counter>> KEY = RecordBehavior.typeKey("Counter");
-    }
-
-    record Invoice(String ownerId, long cents) implements KryoSerializable {
-        static final EntityTypeKey<RecordCommand<Invoice>> KEY = RecordBehavior.typeKey("Invoice");
-    }
-
-    record IssueInvoice(Invoice invoice) implements Procedure<Long> {
+    record AddPet(String id, Pet pet) implements Procedure<Long> {
         @Override
         public Long run(Transaction tx) {
-            if (invoice.cents() <= 0) {
-                throw new IllegalArgumentException("The amount must be positive");
+            tx.create(Pet.class, id, pet);
+            tx.update(Owner.class, pet.ownerId(), owner -> owner.plus(10));
+            long count = tx.count(tx.query(Pet::ownerId).prefix(pet.ownerId()));
+            if (count > 5) {
+                throw new IllegalArgumentException("An owner may have five pets");
             }
-            long number = tx.get(Counter.KEY, "invoices").map(Counter::last).orElse(0L) + 1;
-            tx.put(Counter.KEY, "invoices", new Counter(number));
-            tx.create(Invoice.KEY, Long.toString(number), invoice);
-            return number;
+            return count;
         }
     }
 
     record Line(String pet, String email) implements KryoSerializable {}
 
-    record PetPage(int size) implements Procedure<List<Line>> {
+    record PetPage(Optional<String> cursor) implements Procedure<PetPage.Result> {
+        record Result(List<Line> lines, Optional<String> next) implements KryoSerializable {}
+
         @Override
-        public List<Line> run(Transaction tx) {
-            return tx.<Pet>list(tx.query(Pet.BY_OWNER), size).values().stream()
+        public Result run(Transaction tx) {
+            ViewPage<Pet> page = tx.page(Tables.keyOf(Pet.class), tx.query(Pet::ownerId), 20, cursor);
+            List<Line> lines = page.rows().stream()
+                    .map(ViewRow::value)
                     .map(pet -> new Line(
                             pet.name(),
-                            tx.get(Owner.KEY, pet.ownerId()).orElseThrow().email()))
+                            tx.get(Owner.class, pet.ownerId()).orElseThrow().email()))
                     .toList();
+            return new Result(lines, page.next());
+        }
+    }
+
+    record PetsOf(String ownerId) implements Procedure<List<Pet>> {
+        @Override
+        public List<Pet> run(Transaction tx) {
+            return List.copyOf(tx.listBy(Pet::ownerId, ownerId).values());
+        }
+    }
+
+    @Table
+    record Customer(String name) {}
+
+    @Table
+    record Invoice(String customer, long cents, boolean paid) {}
+
+    record DueByName() implements Procedure<Map<String, Long>> {
+        @Override
+        public Map<String, Long> run(Transaction tx) {
+            return tx.stream(Invoice.class)
+                    .map(Map.Entry::getValue)
+                    .filter(invoice -> !invoice.paid())
+                    .collect(groupingBy(
+                            invoice -> tx.get(Customer.class, invoice.customer())
+                                    .orElseThrow()
+                                    .name(),
+                            summingLong(Invoice::cents)));
         }
     }
 
@@ -104,18 +99,9 @@ class TransactionsGuideTest {
         });
     }
 
-    private static EntityTestKit kit(String settings) {
-        List<Entity<?, ?>> types = new ArrayList<>(Clinic.entities());
-        types.add(Entity.of(Counter.KEY, context -> new RecordBehavior<Counter>(context) {}));
-        types.add(Entity.of(Invoice.KEY, context -> new RecordBehavior<Invoice>(context) {}));
-        return EntityTestKit.in(_ -> types)
-                .config(ConfigFactory.parseString(settings))
-                .seeds(1, 1);
-    }
-
     @Test
     void aRepeatedTransferTakesEffectOnce() {
-        kit("").check(run -> {
+        EntityTestKit.in(_ -> Clinic.entities()).seeds(1, 1).check(run -> {
             Transactions transactions = run.transactions();
             var anna = run.entityRefFor(Account.KEY, "anna");
             var bert = run.entityRefFor(Account.KEY, "bert");
@@ -133,43 +119,66 @@ class TransactionsGuideTest {
     }
 
     @Test
-    void theCascadeDeletesAllPets() {
-        kit("").check(run -> {
+    void aSixthPetIsRefusedWithItsPoints() {
+        EntityTestKit.ofTables(Owner.class, Pet.class).seeds(1, 1).check(run -> {
+            run.await(run.records(Owner.class).create("anna", new Owner("anna@example.com", "Oulu", 0)));
+            assertEquals(1, run.call(new AddPet("rex", new Pet("Rex", "anna"))));
+            List<List<Pet>> results = run.watch(new PetsOf("anna"));
+
             Transactions transactions = run.transactions();
-            assertFalse(run.call(new AddPet("rex", new Pet("anna", "Rex"))));
-            run.await(run.records(Owner.KEY).create("anna", new Owner("anna@example.com")));
-            CompletionStage<Boolean> isAdded = transactions.call(new AddPet("rex", new Pet("anna", "Rex")));
-            assertTrue(run.await(isAdded));
+            CompletionStage<Long> count = transactions.call(new AddPet("tom", new Pet("Tom", "anna")));
+            assertEquals(2, run.await(count));
+            for (int i = 3; i <= 5; i++) {
+                assertEquals(i, run.call(new AddPet("pet-" + i, new Pet("Pet", "anna"))));
+            }
+            assertThrows(IllegalArgumentException.class, () -> run.call(new AddPet("sixth", new Pet("Pet", "anna"))));
+            run.settle();
 
-            List<Line> page = transactions.blocking().read(new PetPage(20));
-            assertEquals(List.of(new Line("Rex", "anna@example.com")), page);
-
-            assertTrue(run.call(new DeleteOwner("anna")));
+            assertEquals(5, results.getLast().size());
             assertEquals(
-                    0,
-                    run.<Integer>transact(
-                            tx -> tx.all(Pet.KEY).size() + tx.all(Owner.KEY).size()));
+                    50,
+                    run.await(run.records(Owner.class).get("anna"))
+                            .orElseThrow()
+                            .points());
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"heap", "disk"})
-    @Tag(Seeds.TAG)
-    void invoiceNumbersHaveNoGapsUnderFaults(String store) {
-        kit("uitto.entities.store = " + store)
-                .faults(Faults.random())
-                .seeds(1, Seeds.count(1, 10))
-                .check(run -> {
-                    run.transact(tx -> tx.create(Owner.KEY, "anna", new Owner("anna@example.com")));
-                    for (long number = 1; number <= 20; number++) {
-                        assertEquals(number, run.call(new IssueInvoice(new Invoice("anna", 100))));
-                        assertThrows(
-                                IllegalArgumentException.class,
-                                () -> run.call(new IssueInvoice(new Invoice("anna", 0))));
-                        assertTrue(run.call(new AddPet("pet-" + number, new Pet("anna", "Rex"))));
-                        assertEquals(number, run.call(new PetPage(20)).size());
-                        run.runFor(Duration.ofMillis(500));
-                    }
-                });
+    @Test
+    void aStreamSumsTheUnpaidInvoices() {
+        EntityTestKit.ofTables(Customer.class, Invoice.class).seeds(1, 1).check(run -> {
+            run.transact(tx -> {
+                tx.put(Customer.class, "anna", new Customer("Anna"));
+                IntStream.rangeClosed(1, 3).forEach(i -> tx.put(Invoice.class, "" + i, new Invoice("anna", i, i == 2)));
+                return true;
+            });
+            Transactions transactions = run.transactions();
+
+            Map<String, Long> due = transactions.blocking().read(new DueByName());
+
+            assertEquals(Map.of("Anna", 4L), due);
+        });
+    }
+
+    @Test
+    void thePagesJoinEachPetWithItsOwner() {
+        EntityTestKit.ofTables(Owner.class, Pet.class).seeds(1, 1).check(run -> {
+            List<Line> expected = IntStream.range(10, 35)
+                    .mapToObj(i -> new Line("pet-" + i, i + "@example.com"))
+                    .toList();
+            run.transact(tx -> {
+                for (Line line : expected) {
+                    tx.create(Owner.class, line.email(), new Owner(line.email(), "Oulu", 0));
+                    tx.create(Pet.class, line.pet(), new Pet(line.pet(), line.email()));
+                }
+                return true;
+            });
+            Transactions transactions = run.transactions();
+
+            var first = transactions.blocking().read(new PetPage(Optional.empty()));
+            var second = transactions.blocking().read(new PetPage(first.next()));
+
+            assertEquals(expected.subList(0, 20), first.lines());
+            assertEquals(new PetPage.Result(expected.subList(20, 25), Optional.empty()), second);
+        });
     }
 }

@@ -13,7 +13,7 @@ import org.springframework.core.annotation.AliasFor;
 /**
  * A {@link SpringBootTest} whose application is a cluster of one node, on a free loopback port and with its data in a temporary directory.
  * It overrides the application's addresses, storage, TLS and backups. Tests that share a cached context share its entities, unless they set
- * {@link #deleteEntities} or {@link #freshNode}. A bean of type {@link org.uitto.testkit.entity.TestClock} advances the time of scheduled procedures.
+ * {@link #deleteEntities} or {@link #freshNode}. With {@code uitto-testkit}, a bean of type {@link org.uitto.testkit.entity.TestClock} advances the time of scheduled procedures.
  */
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)

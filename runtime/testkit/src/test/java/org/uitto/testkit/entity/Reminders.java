@@ -6,22 +6,24 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.uitto.entity.Entity;
 import org.uitto.entity.EntityTypeKey;
+import org.uitto.entity.Table;
 import org.uitto.entity.records.RecordBehavior;
 import org.uitto.entity.records.RecordCommand;
+import org.uitto.entity.records.Tables;
 import org.uitto.entity.transactions.Procedure;
 import org.uitto.entity.transactions.Transaction;
-import org.uitto.kryo.KryoSerializable;
 
 /** The example of the guide to scheduled procedures. */
 final class Reminders {
-    record Task(Instant due, int reminders) implements KryoSerializable {
-        static final EntityTypeKey<RecordCommand<Task>> KEY = RecordBehavior.typeKey("Task");
+    @Table
+    record Task(Instant due, int reminders) {
+        static final EntityTypeKey<RecordCommand<Task>> KEY = Tables.keyOf(Task.class);
     }
 
     record AddTask(String id, Instant due) implements Procedure<Boolean> {
         @Override
         public Boolean run(Transaction tx) {
-            tx.put(Task.KEY, id, new Task(due, 0));
+            tx.put(Task.class, id, new Task(due, 0));
             tx.schedule("remind " + id, due, new Remind(id));
             return true;
         }
@@ -30,7 +32,7 @@ final class Reminders {
     record Remind(String id) implements Procedure<Boolean> {
         @Override
         public Boolean run(Transaction tx) {
-            tx.update(Task.KEY, id, task -> new Task(task.due(), task.reminders() + 1))
+            tx.update(Task.class, id, task -> new Task(task.due(), task.reminders() + 1))
                     .ifPresent(_ -> tx.schedule("remind " + id, tx.now().plus(Duration.ofDays(1)), this));
             return true;
         }
@@ -40,7 +42,7 @@ final class Reminders {
         @Override
         public Boolean run(Transaction tx) {
             tx.unschedule("remind " + id);
-            return tx.delete(Task.KEY, id);
+            return tx.delete(Task.class, id);
         }
     }
 
@@ -48,8 +50,8 @@ final class Reminders {
     record Count(String id) implements Procedure<Boolean> {
         @Override
         public Boolean run(Transaction tx) {
-            int count = tx.get(Task.KEY, id).map(Task::reminders).orElse(0);
-            tx.put(Task.KEY, id, new Task(tx.now(), count + 1));
+            int count = tx.get(Task.class, id).map(Task::reminders).orElse(0);
+            tx.put(Task.class, id, new Task(tx.now(), count + 1));
             return true;
         }
     }
@@ -59,7 +61,7 @@ final class Reminders {
         @Override
         public Boolean run(Transaction tx) {
             new Count(id).run(tx);
-            return tx.get(Task.KEY, "repaired").map(_ -> true).orElseThrow(() -> new IllegalStateException("broken"));
+            return tx.get(Task.class, "repaired").map(_ -> true).orElseThrow(() -> new IllegalStateException("broken"));
         }
     }
 

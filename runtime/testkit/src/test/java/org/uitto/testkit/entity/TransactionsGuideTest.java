@@ -17,7 +17,6 @@ import org.uitto.entity.EntityRef;
 import org.uitto.entity.Table;
 import org.uitto.entity.ViewPage;
 import org.uitto.entity.ViewRow;
-import org.uitto.entity.records.Tables;
 import org.uitto.entity.transactions.Account;
 import org.uitto.entity.transactions.Account.Credit;
 import org.uitto.entity.transactions.Account.Deposit;
@@ -53,7 +52,7 @@ class TransactionsGuideTest {
 
         @Override
         public Result run(Transaction tx) {
-            ViewPage<Pet> page = tx.page(Tables.keyOf(Pet.class), tx.query(Pet::ownerId), 20, cursor);
+            ViewPage<Pet> page = tx.page(Pet.class, tx.query(Pet::ownerId), 20, cursor);
             List<Line> lines = page.rows().stream()
                     .map(ViewRow::value)
                     .map(pet -> new Line(

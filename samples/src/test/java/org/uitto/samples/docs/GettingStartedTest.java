@@ -35,11 +35,13 @@ class GettingStartedTest {
             import org.apache.pekko.actor.typed.javadsl.Behaviors;
             import org.uitto.entity.ClusterSharding;
             import org.uitto.entity.Entity;
+            import org.uitto.entity.records.Tables;
             import org.uitto.entity.transactions.Transactions;
 
             public final class Transfers {
                 public static void main(String[] args) {
                     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "uitto");
+                    Tables.init(system, Poll.Choice.class);
                     ClusterSharding sharding = ClusterSharding.get(system);
                     sharding.init(Entity.of(Wallet.KEY, context -> new Wallet()));
                     var anna = sharding.entityRefFor(Wallet.KEY, "anna");

@@ -38,7 +38,7 @@ record ConstantDefaults(Supplier<UittoKryo> scratch) {
             }
         } else if (!RecordAnalysis.onlyStoresComponents(type)) {
             for (var component : type.getRecordComponents()) {
-                ConstructorDefault.of(type, component)
+                ConstructorDefault.of(type, component, RecordField.absent(component.getType()))
                         .flatMap(value -> markerOf(component.getName(), component.getType(), value))
                         .ifPresent(markers::add);
             }

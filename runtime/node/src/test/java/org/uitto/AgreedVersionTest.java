@@ -52,17 +52,18 @@ class AgreedVersionTest {
     void runsEachActionOnceWhenItsVersionIsReached() {
         AgreedProtocolVersion version = new AgreedProtocolVersion(() -> {});
         List<String> ran = new ArrayList<>();
-        version.whenAtLeast(2, () -> ran.add("second"));
-        version.whenAtLeast(3, () -> ran.add("third"));
+        version.whenAtLeast(ProtocolVersion.NINTH, () -> ran.add("ninth"));
+        version.whenAtLeast(ProtocolVersion.NINTH + 1, () -> ran.add("tenth"));
+        assertEquals(List.of(), ran);
 
-        version.advanceTo(2);
-        assertEquals(List.of("second"), ran);
-        assertFalse(version.isAtLeast(3));
+        version.advanceTo(ProtocolVersion.NINTH);
+        assertEquals(List.of("ninth"), ran);
+        assertFalse(version.isAtLeast(ProtocolVersion.NINTH + 1));
 
-        version.advanceTo(3);
-        version.advanceTo(1);
-        version.whenAtLeast(3, () -> ran.add("late"));
-        assertEquals(List.of("second", "third", "late"), ran);
+        version.advanceTo(ProtocolVersion.NINTH + 1);
+        version.advanceTo(ProtocolVersion.OLDEST);
+        version.whenAtLeast(ProtocolVersion.NINTH + 1, () -> ran.add("late"));
+        assertEquals(List.of("ninth", "tenth", "late"), ran);
     }
 
     @Tag("thorough")

@@ -32,7 +32,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
-import org.uitto.kryo.internal.schema.RecordField;
 
 /**
  * Finds the constant that the canonical constructor of a record puts in place of a component's default, as in {@code tags = tags == null ?
@@ -63,8 +62,12 @@ public final class ConstructorDefault {
         this.value = absent;
     }
 
-    /** Returns the constant; empty if the constructor keeps the default, or computes something that may vary. */
-    public static Optional<Object> of(Class<?> type, RecordComponent component) {
+    /**
+     * Returns the constant; empty if the constructor keeps the default, or computes something that may vary.
+     *
+     * @param argument the value that the constructor gets if the data lacks the component
+     */
+    public static Optional<Object> of(Class<?> type, RecordComponent component, @Nullable Object argument) {
         Class<?>[] types = Stream.of(type.getRecordComponents())
                 .map(RecordComponent::getType)
                 .toArray(Class<?>[]::new);
@@ -73,7 +76,7 @@ public final class ConstructorDefault {
                         .takeWhile(each -> !each.getName().equals(component.getName()))
                         .mapToInt(each -> each.getType() == long.class || each.getType() == double.class ? 2 : 1)
                         .sum();
-        Object absent = onStack(RecordField.absent(component.getType()), component.getType());
+        Object absent = onStack(argument, component.getType());
         ConstructorDefault analysis = new ConstructorDefault(type, slot, absent);
         String constructor = "<init>" + MethodType.methodType(void.class, types).toMethodDescriptorString();
         boolean isRead = ClassFiles.read(

@@ -18,10 +18,10 @@ import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.view.ViewRange;
 import org.uitto.entity.internal.view.ViewReply;
 import org.uitto.replicated.internal.machine.CallScheduler;
+import org.uitto.replicated.internal.machine.LeaderCall;
 import org.uitto.replicated.internal.machine.Mailboxes;
 import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.messaging.MessageSettings;
-import org.uitto.replicated.internal.part.LeaderCall;
 
 /** The scheduled calls of one replica: their status, their removal, and a {@link CallDispatcher} for each term that it leads. */
 public final class LogScheduler implements CallScheduler {

@@ -8,7 +8,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.MessageStatus;
-import org.uitto.replicated.internal.part.LeaderCall;
 import org.uitto.replicated.internal.part.ResultSources;
 import org.uitto.replicated.internal.part.Transact;
 

@@ -264,17 +264,16 @@ class CommandHandlingTest {
 
     @Test
     void eventsLargerThanAllowedAreRejectedWithoutATrace() throws Exception {
-        try (ReplicaHarness harness =
-                new ReplicaHarness(ReplicaHarness.settings(1_000, 1_000_000, 200, 10_000, Long.MAX_VALUE))) {
+        try (ReplicaHarness harness = new ReplicaHarness()) {
             harness.lead(1);
 
-            harness.sendLocal(harness.say("x".repeat(200)), harness.say("small"));
+            harness.sendLocal(harness.say("x".repeat(9 << 20)), harness.say("small"));
             EntryBatch proposed = harness.proposed();
             confirm(harness);
 
             Failed failed = assertInstanceOf(Failed.class, harness.results().getFirst());
             assertEquals(Failure.REJECTED, failed.failure());
-            assertTrue(failed.message().contains("200 are allowed (uitto.replica.max-event-bytes)"), failed.message());
+            assertTrue(failed.message().contains(" are allowed (uitto.pieces.max-bytes)"), failed.message());
             harness.committed(proposed);
             assertEquals("small", harness.reply());
         }

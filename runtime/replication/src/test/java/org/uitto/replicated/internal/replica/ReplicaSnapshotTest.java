@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import org.apache.pekko.actor.testkit.typed.javadsl.FishingOutcomes;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
@@ -32,6 +33,7 @@ import org.uitto.replicated.internal.Statuses;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
 import org.uitto.replicated.internal.protocol.ReplicaInput.TakeSnapshot;
 import org.uitto.replicated.internal.session.Sessions;
+import org.uitto.role.internal.RaftInput;
 import org.uitto.role.internal.RaftInput.GetStatus;
 import org.uitto.role.internal.RaftInput.SnapshotTaken;
 import org.uitto.role.internal.RaftInput.StateMachineFailed;
@@ -308,6 +310,11 @@ class ReplicaSnapshotTest {
         assertTrue(failed.reason().endsWith("Too many open files"), failed.reason());
 
         harness.notices.tell(new LogRecovered(new LogPosition(0, 9)));
-        harness.raft.expectMessage(TIMEOUT, failed);
+        List<RaftInput> next = harness.raft.fishForMessage(
+                TIMEOUT,
+                input -> input instanceof RaftInput.GetStatus // A halted replica looks for a peer that can lead.
+                        ? FishingOutcomes.continueAndIgnore()
+                        : FishingOutcomes.complete());
+        assertEquals(List.of(failed), next);
     }
 }

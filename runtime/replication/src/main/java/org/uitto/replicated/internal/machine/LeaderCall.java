@@ -1,8 +1,12 @@
-package org.uitto.replicated.internal.part;
+package org.uitto.replicated.internal.machine;
 
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
+import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.part.ProcedureCall;
+import org.uitto.replicated.internal.part.Transact;
+import org.uitto.replicated.internal.part.TransactionOutcome;
 import org.uitto.replicated.internal.protocol.Rejection;
 
 /** A call that the leader of a shared log makes itself. It is never serialized, and ends with the leadership. */

@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.annotation.InternalApi;
@@ -76,14 +75,6 @@ public final class ClassShapes {
         if (missing.isPresent()) {
             throw new UnreadableBytesException(missing.get(), null);
         }
-    }
-
-    /** Returns the id of a class that is identified by its name; empty if all have explicit ids. */
-    public OptionalInt namedClassId() {
-        return Arrays.stream(byId)
-                .filter(ClassSchema::isNamed)
-                .mapToInt(ClassSchema::id)
-                .findFirst();
     }
 
     /** Returns whether the data has a Pekko {@code ByteString} whose class the application has not registered. */

@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.internal.release.Omission;
+import org.uitto.kryo.internal.release.UnknownTypeException;
 import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
 

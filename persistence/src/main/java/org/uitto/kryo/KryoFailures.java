@@ -6,6 +6,8 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ExceptionCauses;
+import org.uitto.kryo.internal.release.Omission;
+import org.uitto.kryo.internal.release.UnknownTypeException;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.FieldSchema;
 import org.uitto.kryo.internal.schema.RegisteredType;
@@ -71,10 +73,7 @@ record KryoFailures(KryoLimits limits, RegistrationHints hints, RegistrationTabl
                 "The " + length + " bytes of a " + type.type().getName() + " (id " + type.id()
                         + ") could not be read, at byte " + position + ": "
                         + (isTooDeep(cause) ? "nested deeper than " + limits.describeMaxDepth() : reason(cause)),
-                cause,
-                ExceptionCauses.first(UnknownTypeException.class, cause)
-                        .map(UnknownTypeException::omission)
-                        .orElse(null));
+                cause);
     }
 
     /** Creates the exception for trailing bytes after an object. */
@@ -106,13 +105,15 @@ record KryoFailures(KryoLimits limits, RegistrationHints hints, RegistrationTabl
         boolean number = !manifest.isEmpty()
                 && manifest.length() <= 10
                 && manifest.chars().allMatch(c -> c >= '0' && c <= '9');
-        return new UnreadableBytesException(
-                number
-                        ? describeUnknown((int) Long.parseLong(manifest), writtenAs, table)
-                        : "The manifest is not a class id: \"" + manifest.substring(0, Math.min(manifest.length(), 100))
-                                + "\". These bytes were not written by " + KryoSerializer.class.getName() + ".",
-                null,
-                number ? Omission.ofClass((int) Long.parseLong(manifest)) : null);
+        if (!number) {
+            return new UnreadableBytesException(
+                    "The manifest is not a class id: \"" + manifest.substring(0, Math.min(manifest.length(), 100))
+                            + "\". These bytes were not written by " + KryoSerializer.class.getName() + ".",
+                    null);
+        }
+        int id = (int) Long.parseLong(manifest);
+        String message = describeUnknown(id, writtenAs, table);
+        return new UnreadableBytesException(message, new UnknownTypeException(Omission.ofClass(id), message));
     }
 
     void requireReadable(RegisteredType type, int length) throws UnreadableBytesException {

@@ -8,6 +8,7 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.apache.pekko.util.ByteString;
 import org.apache.pekko.util.ByteStringBuilder;
 import org.uitto.kryo.internal.jackson.JacksonVersionCheck;
+import org.uitto.kryo.internal.release.Omission;
 import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.kryo.internal.schema.RegisteredType;
 
@@ -161,7 +162,7 @@ public final class KryoSerializer extends SerializerWithStringManifest implement
      * The array is neither copied nor retained.
      *
      * @param writtenAs the writer's schemas; empty if unknown
-     *  @throws UnreadableBytesException if the bytes cannot be read; see {@link UnreadableBytesException#unknown()}
+     *  @throws UnreadableBytesException if the bytes cannot be read
      */
     public Object fromBinary(
             byte[] array, int offset, int length, String manifest, ClassShapes writtenAs, ReadMode mode)

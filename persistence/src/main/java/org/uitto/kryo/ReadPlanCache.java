@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.release.ClassVersions;
 import org.uitto.kryo.internal.release.FieldRemovals;
 import org.uitto.kryo.internal.release.FieldRemovals.Successor;
+import org.uitto.kryo.internal.release.Omission;
+import org.uitto.kryo.internal.release.UnknownTypeException;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.FieldSchema;
 import org.uitto.kryo.internal.schema.Incompatibility;

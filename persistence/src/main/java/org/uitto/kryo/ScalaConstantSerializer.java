@@ -6,6 +6,8 @@ import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.serializers.ImmutableSerializer;
 import java.util.Map;
 import org.uitto.kryo.internal.ScalaClasses;
+import org.uitto.kryo.internal.release.Omission;
+import org.uitto.kryo.internal.release.UnknownTypeException;
 import org.uitto.kryo.internal.schema.ConstantNames;
 
 /** Serializes the cases without parameters of a Scala 3 enum by name, and an {@code Enumeration} object as an empty name. */

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.DeclaredType;
 import org.uitto.kryo.internal.release.ClassVersions;
 import org.uitto.kryo.internal.release.FieldRemovals;
+import org.uitto.kryo.internal.release.Omission;
+import org.uitto.kryo.internal.release.UnknownTypeException;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.FieldConversion;
 import org.uitto.kryo.internal.schema.FieldMatching;

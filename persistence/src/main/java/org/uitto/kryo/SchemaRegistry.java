@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.uitto.kryo.internal.ClassModel;
 import org.uitto.kryo.internal.release.ClassVersions;
+import org.uitto.kryo.internal.release.Omission;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.ConstantNames;
 import org.uitto.kryo.internal.schema.FieldSchema;

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -35,6 +36,7 @@ import org.uitto.kryo.internal.jackson.JacksonProperties;
 import org.uitto.kryo.internal.jackson.JacksonVersionCheck;
 import org.uitto.kryo.internal.jackson.WrappedValue;
 import org.uitto.kryo.internal.release.ClassVersions;
+import org.uitto.kryo.internal.release.Omission;
 import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.kryo.internal.schema.RegisteredType;
@@ -117,14 +119,6 @@ public final class SerializerBindings {
         return known.orElse(null);
     }
 
-    /** Returns whether all payloads of a declared type are delegated: it has a binding, and Kryo writes none of its subtypes. */
-    public boolean delegatesAll(Class<?> type) {
-        return delegateOf(type) != null
-                && table.all().stream()
-                        .noneMatch(registered ->
-                                type.isAssignableFrom(registered.type()) && delegateOf(registered.type()) == null);
-    }
-
     /** Returns the serializer that Pekko binds to a class; null if there is none, or it is Kryo or the disabled Java serializer. */
     public @Nullable Serializer boundTo(Class<?> type) {
         Serializer serializer = enabledFor(type);
@@ -204,8 +198,12 @@ public final class SerializerBindings {
                     null);
         }
         compareVersion(value, serializerId, manifest, bytes, listener);
-        if (isMessage && JacksonMapper.isUsedBy(serializer) && manifest.equals(manifestOf(serializer, value))) {
-            Optional<String> refusal = messageCheck.check(value, serializer, bytes);
+        if (JacksonMapper.isUsedBy(serializer) && (isMessage || (listener != null && delegateFor(value) != null))) {
+            Optional<UnaryOperator<Object>> transform = manifest.equals(manifestOf(serializer, value))
+                    ? Optional.of(UnaryOperator.identity())
+                            .filter(_ -> isMessage || versionCheck.isOpaque(serializer, value))
+                    : migrations.transformOf(new Format(serializer, manifest), value.getClass());
+            Optional<String> refusal = transform.flatMap(each -> messageCheck.check(value, serializer, bytes, each));
             if (refusal.isPresent()) {
                 throw new UnreadableBytesException(refusal.get(), null);
             }

@@ -1,6 +1,5 @@
 package org.uitto.kryo;
 
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,22 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class UnreadableBytesException extends KryoSerializationException {
     private static final long serialVersionUID = 1L;
 
-    private final transient @Nullable Omission unknown;
-
     UnreadableBytesException(String message, @Nullable Throwable cause) {
-        this(message, cause, null);
-    }
-
-    UnreadableBytesException(String message, @Nullable Throwable cause, @Nullable Omission unknown) {
         super(message, cause);
-        this.unknown = unknown;
-    }
-
-    /**
-     * Returns the unknown class or enum constant that caused the failure, if any. A newer version of the application
-     * may know it.
-     */
-    public Optional<Omission> unknown() {
-        return Optional.ofNullable(unknown);
     }
 }

@@ -341,9 +341,12 @@ public final class Operations {
                 settings.repair().isEnabled(),
                 !hasBeenReady.get(),
                 timeout);
+        // The status of the replicas does not show a type that finds its log in the meantime.
+        List<String> unplaced = hosting.placement().obstacles(List.of());
         return localReplicas(timeout)
                 .thenCompose(own -> check.of(own)
                         .thenApply(reasons -> Stream.of(
+                                        unplaced,
                                         hosting.clusterNameCheck().refusals(),
                                         hosting.bootstrapRefusal().stream()
                                                 .map(reason -> reason + ".")
@@ -351,6 +354,7 @@ public final class Operations {
                                         hosting.placement().obstacles(hasBeenReady.get() ? List.of() : own.statuses()),
                                         reasons)
                                 .flatMap(List::stream)
+                                .distinct()
                                 .toList()))
                 .thenApply(reasons -> {
                     hasBeenReady.compareAndSet(false, reasons.isEmpty());

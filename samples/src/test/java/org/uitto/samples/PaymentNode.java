@@ -2,7 +2,10 @@ package org.uitto.samples;
 
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
+import java.lang.reflect.Constructor;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -16,7 +19,7 @@ import org.uitto.replicated.EventHandler;
 import org.uitto.replicated.KeepEvents;
 import org.uitto.replicated.ReplicatedBehavior;
 
-/** An application that also runs with the jar of version 0.5. Its settings select one version of its event. */
+/** An application that also runs with the jar of version 0.8. Its settings select one version of its event. */
 final class PaymentNode {
     static final Duration TIMEOUT = Duration.ofSeconds(60);
     static final EntityTypeKey<Pay> KEY = EntityTypeKey.create(Pay.class, "Payment");
@@ -27,8 +30,16 @@ final class PaymentNode {
 
     record WithFee(long net, long fee) implements KryoSerializable {}
 
+    record WithoutFee(long net) implements KryoSerializable {}
+
     @Removed("fee")
-    record WithTip(long net, long tip) implements KryoSerializable {}
+    record FeeRemoved(long net) implements KryoSerializable {}
+
+    record WithTags(long net, List<String> tags) implements KryoSerializable {
+        WithTags {
+            tags = tags == null ? List.of() : tags;
+        }
+    }
 
     @KeepEvents
     private static final class Payment extends ReplicatedBehavior<Pay, Object, Object> {
@@ -52,9 +63,9 @@ final class PaymentNode {
 
         private Object newEvent(long net) {
             try {
-                return Class.forName(eventClass)
-                        .getDeclaredConstructor(long.class, long.class)
-                        .newInstance(net, 3);
+                Constructor<?> constructor = Class.forName(eventClass).getDeclaredConstructors()[0];
+                Object[] arguments = {net, eventClass.equals(WithTags.class.getName()) ? List.of() : 3};
+                return constructor.newInstance(Arrays.copyOf(arguments, constructor.getParameterCount()));
             } catch (ReflectiveOperationException e) {
                 throw new IllegalStateException(e);
             }
@@ -75,7 +86,7 @@ final class PaymentNode {
                 uitto.entities.shared-log = none
                 pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %s }
                 uitto.proxy.give-up-after = 60 s
-                payment.event = "%s"
+                payment { event = "%s", id = anna, count = 1 }
                 """.formatted(port, WithFee.class.getName());
     }
 
@@ -92,7 +103,7 @@ final class PaymentNode {
 
     static String pay(ActorSystem<?> system, long net) {
         return ClusterSharding.get(system)
-                .entityRefFor(KEY, "anna")
+                .entityRefFor(KEY, system.settings().config().getString("payment.id"))
                 .<String>ask(replyTo -> new Pay(net, replyTo), TIMEOUT)
                 .toCompletableFuture()
                 .join();
@@ -103,7 +114,11 @@ final class PaymentNode {
         ActorSystem<Void> system = start(arguments[0]);
         try {
             if (arguments.length > 1) {
-                System.out.println(REPLY + pay(system, Long.parseLong(arguments[1])));
+                String reply = "";
+                for (int i = 0; i < system.settings().config().getInt("payment.count"); i++) {
+                    reply = pay(system, Long.parseLong(arguments[1]));
+                }
+                System.out.println(REPLY + reply);
             }
             System.in.readAllBytes();
         } finally {

@@ -238,6 +238,7 @@ class JacksonEntityClusterTest {
         @Override
         public JsonNode transform(int fromVersion, JsonNode json) {
             ObjectNode fields = (ObjectNode) json;
+            fields.remove(List.of("counts", "titles", "moods"));
             Map.of("title", "track", "history", "heard").forEach((before, after) -> {
                 if (fields.has(before)) {
                     fields.set(after, fields.remove(before));

@@ -301,12 +301,12 @@ class JacksonReleasesTest extends JacksonReleasesFixture {
     }
 
     @Test
-    void aPropertyThatWasRolledBackIsNotRemovedUnlessItHasReturned() throws Exception {
+    void snapshotsNameAPropertyAsRemovedOnlyIfThatIsDeclared() throws Exception {
         String tried = "record Account(long credit, String note) {}";
-        String next = "record Account(long credit, int level) {}";
 
-        assertEquals(0, droppedAfter(CREDIT, tried, CREDIT, next));
-        assertEquals(1, droppedAfter(CREDIT, tried, CREDIT, tried, next));
+        assertEquals(0, droppedAfter(tried, CREDIT));
+        assertEquals(0, droppedAfter(CREDIT, tried, CREDIT));
+        assertEquals(1, droppedAfter(tried, "@JsonIgnoreProperties(\"note\") " + CREDIT));
     }
 
     private int droppedAfter(String... sources) throws KryoSerializationException {

@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.uitto.kryo.Omission;
+import org.uitto.kryo.internal.release.Omission;
 import org.uitto.log.EntryMetadata;
 import org.uitto.replicated.internal.release.UnknownDataTracker;
 

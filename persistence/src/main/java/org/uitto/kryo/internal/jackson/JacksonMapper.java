@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
@@ -84,13 +85,20 @@ public record JacksonMapper(Serializer serializer, Object mapper) {
     /** Returns what the serializer has written as maps, lists, {@code JsonNode}s of single values, and null. */
     @Nullable
     Object readTree(byte[] bytes) {
+        return readTree(bytes, UnaryOperator.identity());
+    }
+
+    /** @param transform changes the outermost {@code JsonNode} first */
+    @Nullable
+    Object readTree(byte[] bytes, UnaryOperator<Object> transform) {
         Method readTree = method("readTree", byte[].class);
         Class<?> node = readTree.getReturnType();
         return new NodeMethods(
                         Reflection.method(node, "getNodeType"),
                         Reflection.method(node, "fieldNames"),
                         Reflection.method(node, "get", String.class))
-                .toPlain(Reflection.call(readTree, mapper, Reflection.call(decompress(), serializer, (Object) bytes)));
+                .toPlain(transform.apply(
+                        Reflection.call(readTree, mapper, Reflection.call(decompress(), serializer, (Object) bytes))));
     }
 
     private record NodeMethods(Method getNodeType, Method fieldNames, Method get) {

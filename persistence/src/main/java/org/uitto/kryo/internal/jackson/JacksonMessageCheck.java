@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.Serialization$;
 import org.apache.pekko.serialization.Serializer;
@@ -15,7 +16,7 @@ import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import scala.Function0;
 
 /**
- * Finds the properties that Jackson has skipped in a message. Unlike {@link JacksonVersionCheck}, it does not know the structure of the
+ * Finds the properties that Jackson has skipped in a message, or in a stored value whose structure does not show them. Unlike {@link JacksonVersionCheck}, it does not know the structure of the
  * writer's class. A message is parsed only if this node would write it with other bytes. Thread-safe.
  */
 public final class JacksonMessageCheck {
@@ -29,26 +30,21 @@ public final class JacksonMessageCheck {
     }
 
     /**
-     * Checks a {@code value} that {@code serializer}, one of Jackson's, has read from {@code bytes} without a migration.
+     * Checks a {@code value} that {@code serializer}, one of Jackson's, has read from {@code bytes}.
      *
-     * @return why it is refused: it has a value in an unknown property
+     * @param transform what a migration has done first
+     * @return why it is refused: it has a value in an unknown property, or one that does not fit
      */
-    public Optional<String> check(Object value, Serializer serializer, byte[] bytes) {
-        return skippedIn(value, serializer, bytes).stream()
+    public Optional<String> check(Object value, Serializer serializer, byte[] bytes, UnaryOperator<Object> transform) {
+        return skippedIn(value, serializer, bytes, transform).stream()
                 .findFirst()
                 .map(
-                        property -> "The data has the unknown property " + property.name() + " of "
-                                + value.getClass().getName()
-                                + property.missing()
-                                        .map(
-                                                name -> ", and lacks " + name
-                                                        + ". If that is a rename, first deploy a release that reads both names with @JsonAlias")
-                                        .orElse("")
-                                + ". List a removed property in @Removed."
+                        property -> property.describe(value.getClass())
                                 + " If the data is newer, update this node. If the change is already declared, see \"Jackson classes\" in docs/reference/class-changes.md.");
     }
 
-    private List<SkippedProperty> skippedIn(Object value, Serializer serializer, byte[] bytes) {
+    private List<SkippedProperty> skippedIn(
+            Object value, Serializer serializer, byte[] bytes, UnaryOperator<Object> transform) {
         try {
             byte[] rewritten = withTransport(() -> serializer.toBinary(value));
             if (Arrays.equals(bytes, rewritten) || differOnlyInOrder(bytes, rewritten)) {
@@ -58,7 +54,7 @@ public final class JacksonMessageCheck {
             FormerProperties former =
                     formerProperties.computeIfAbsent(value.getClass(), type -> new FormerProperties(mapper, type));
             return SkippedProperty.between(
-                    withTransport(() -> former.normalize(mapper.readTree(bytes))),
+                    withTransport(() -> former.normalize(mapper.readTree(bytes, transform))),
                     withTransport(() -> former.normalize(mapper.readTree(rewritten))),
                     () -> structures.computeIfAbsent(
                             value.getClass(), type -> new JacksonStructure(mapper).describe(type)));

@@ -1,6 +1,7 @@
 package org.uitto.kryo.internal.jackson;
 
 import com.typesafe.config.Config;
+import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -8,8 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
@@ -49,6 +52,7 @@ public final class JacksonMigrations {
     private final Map<List<Format>, Boolean> newer = new ConcurrentHashMap<>();
 
     private final Map<List<Object>, Boolean> lacking = new ConcurrentHashMap<>();
+    private final Map<List<Object>, Optional<UnaryOperator<Object>>> transforms = new ConcurrentHashMap<>();
 
     /** Creates an instance that records its findings in {@code versions}. */
     public JacksonMigrations(ExtendedActorSystem system, ClassVersions versions, JacksonVersionCheck structures) {
@@ -195,10 +199,39 @@ public final class JacksonMigrations {
     }
 
     private int declaredBy(Object migrationClass, String method) {
-        Object migration = system.dynamicAccess()
+        return (Integer) Reflection.get(create(migrationClass), MIGRATION, method);
+    }
+
+    private Object create(Object migrationClass) {
+        return system.dynamicAccess()
                 .createInstanceFor(migrationClass.toString(), List$.MODULE$.empty(), ClassTag$.MODULE$.AnyRef())
                 .get();
-        return (Integer) Reflection.get(migration, MIGRATION, method);
+    }
+
+    /** Returns what a migration does to the {@code JsonNode} of a value before Jackson reads it as {@code type}; empty if none applies. */
+    public Optional<UnaryOperator<Object>> transformOf(Format stored, Class<?> type) {
+        return transforms.computeIfAbsent(
+                List.of(stored, type),
+                _ -> JacksonMapper.of(stored.serializer).flatMap(mapper -> {
+                    Map<String, Object> all = migrationsIn(mapper.settings(system));
+                    return Optional.ofNullable(all.getOrDefault(
+                                    JacksonMapper.classNameIn(stored.manifest), all.get(type.getName())))
+                            .filter(migration -> currentVersionOf(migration) != stored.version())
+                            .map(migration -> transformBy(create(migration), mapper, stored.version()));
+                }));
+    }
+
+    private static UnaryOperator<Object> transformBy(Object migration, JacksonMapper mapper, int version) {
+        Class<?> base = Stream.<Class<?>>iterate(migration.getClass(), Class::getSuperclass)
+                .filter(type -> type.getName().equals(MIGRATION))
+                .findFirst()
+                .orElseThrow();
+        Method transform = Reflection.method(
+                base,
+                "transform",
+                int.class,
+                mapper.method("readTree", byte[].class).getReturnType());
+        return node -> Reflection.call(transform, migration, version, node);
     }
 
     /** Returns whether a Jackson serializer has a migration for this class. One that writes no class names has it for a supertype. */

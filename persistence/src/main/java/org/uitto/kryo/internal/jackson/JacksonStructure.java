@@ -49,6 +49,9 @@ public final class JacksonStructure {
     final JacksonObject config;
     private final JacksonMapper jackson;
 
+    /** Whether the descriptions so far have a part that may hold classes of the application, and does not show them. */
+    boolean isOpaque;
+
     /** The properties in the descriptions so far. */
     final Set<String> names = new TreeSet<>();
 
@@ -166,6 +169,7 @@ public final class JacksonStructure {
                     ? constants
                     : type.raw().getTypeName();
         } else if (isScalar(type)) {
+            isOpaque |= mayHaveProperties(type.raw());
             return type.raw().getTypeName();
         } else if (!enclosing.add(type)) {
             return RECURSIVE;
@@ -187,6 +191,12 @@ public final class JacksonStructure {
         }
         enclosing.remove(type);
         return description;
+    }
+
+    /** That is {@code Object}, an interface such as {@code Serializable}, or a generic class of a library. */
+    private static boolean mayHaveProperties(Class<?> type) {
+        return !type.getName().startsWith("org.apache.pekko.actor.")
+                && (type == Object.class || type.isInterface() || type.getTypeParameters().length > 0);
     }
 
     /** Returns the name of the property of each alias. */

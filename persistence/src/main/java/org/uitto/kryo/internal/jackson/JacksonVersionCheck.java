@@ -1,6 +1,5 @@
 package org.uitto.kryo.internal.jackson;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,6 +64,7 @@ public final class JacksonVersionCheck {
         /** Empty until the facts are needed, or if it cannot be determined. */
         volatile String description = "";
 
+        volatile boolean isOpaque = true;
         volatile @Nullable Comparison latest;
 
         LocalClass(JacksonMapper mapper, Object value) {
@@ -78,6 +78,7 @@ public final class JacksonVersionCheck {
             try {
                 JacksonStructure structure = new JacksonStructure(mapper);
                 description = structure.describeWithFormerNames(type);
+                isOpaque = structure.isOpaque;
                 names.computeIfAbsent(manifest, _ -> new ConcurrentSkipListSet<>())
                         .addAll(structure.names);
                 formerNames
@@ -161,25 +162,6 @@ public final class JacksonVersionCheck {
                                     || JacksonStructure.hasProperty(each, name));
         }
 
-        boolean isRolledBack(String structure) {
-            return switchCountOf(structure) % 2 == 1;
-        }
-
-        synchronized void setRolledBack(String structure, boolean isRolledBack) {
-            if (isRolledBack(structure) != isRolledBack) {
-                facts.add(ClassFacts.Kind.JACKSON_ROLLBACK, keyOf(structure) + (switchCountOf(structure) + 1));
-            }
-        }
-
-        private int switchCountOf(String structure) {
-            return facts.find(ClassFacts.Kind.JACKSON_ROLLBACK, keyOf(structure))
-                    .size();
-        }
-
-        private String keyOf(String structure) {
-            return prefix + structure.hashCode() + SEPARATOR;
-        }
-
         Skipped skipped(Difference difference) {
             return new Skipped(
                     prefix + String.join(SEPARATOR, difference.path()),
@@ -207,6 +189,13 @@ public final class JacksonVersionCheck {
         Optional<LocalClass> local = classOf(serializer, value);
         var _ = facts.all(); // Describes the class.
         return local.map(found -> found.description).orElse("");
+    }
+
+    /** Returns whether a Jackson value may have properties that the structure of its class does not show. */
+    public boolean isOpaque(Serializer serializer, Object value) {
+        Optional<LocalClass> local = classOf(serializer, value);
+        var _ = facts.all(); // Describes the class.
+        return local.filter(found -> found.isOpaque).isPresent();
     }
 
     /** Describes a difference for which {@code type} may refuse values that were written with {@code structure}. */
@@ -280,37 +269,19 @@ public final class JacksonVersionCheck {
                         + ClassVersions.remedy(each.property()));
     }
 
-    /**
-     * Returns the properties that an earlier structure of a class has, and that this node does not write under any name. Deleting the declaration of a
-     * removal frees the name. Also records the later structures as rolled back, so that the next release does not take their properties for removed.
-     */
+    /** Returns the properties that another structure of a class has, and that this node discards as declared. It refuses the values of any other. */
     public List<Skipped> droppedFrom(Class<?> type) {
         LocalClass local = classes.getOrDefault(type, Optional.empty()).orElse(null);
-        List<Skipped> dropped = new ArrayList<>();
-        if (local != null) {
-            List<String> recorded = local.recorded();
-            int own = recorded.indexOf(local.description);
-            for (int i = 0; i < recorded.size(); i++) {
-                if (i >= own) {
-                    local.setRolledBack(recorded.get(i), i > own);
-                }
-                boolean isEarlier = i < own && !local.isRolledBack(recorded.get(i));
-                List<String> later = recorded.subList(i + 1, recorded.size());
-                local.compare(recorded.get(i)).all.stream()
-                        .filter(each -> each.kind() == Kind.REMOVED
-                                || each.kind() == Kind.UNUSED
-                                || (each.kind() == Kind.UNKNOWN
-                                        && isEarlier
-                                        && later.stream()
-                                                .noneMatch(
-                                                        other -> JacksonStructure.hasRemoved(other, each.property()))))
-                        .filter(each ->
-                                recorded.stream().noneMatch(other -> JacksonStructure.hasAlias(other, each.property())))
-                        .map(local::skipped)
-                        .forEach(dropped::add);
-            }
+        if (local == null) {
+            return List.of();
         }
-        return dropped;
+        List<String> recorded = local.recorded();
+        return recorded.stream()
+                .flatMap(structure -> local.compare(structure).all.stream())
+                .filter(each -> each.kind() == Kind.REMOVED || each.kind() == Kind.UNUSED)
+                .filter(each -> recorded.stream().noneMatch(other -> JacksonStructure.hasAlias(other, each.property())))
+                .map(local::skipped)
+                .toList();
     }
 
     /** Describes the migrations of a class that may have been skipped, judged by its recorded structures alone. */

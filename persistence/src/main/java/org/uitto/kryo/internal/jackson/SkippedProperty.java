@@ -11,6 +11,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,8 +20,23 @@ import org.jspecify.annotations.Nullable;
  * also covers builders and custom deserializers, whose names no declared type shows.
  *
  * @param missing a property that the data lacks in the same place, and to which the value may belong
+ * @param isTruncated whether the class has the property, and has only dropped the fraction of its number
  */
-record SkippedProperty(String name, Optional<String> missing) {
+record SkippedProperty(String name, Optional<String> missing, boolean isTruncated) {
+    private static final Pattern INTEGER = Pattern.compile("-?\\d+");
+
+    /** Returns the reason and the remedy. */
+    String describe(Class<?> type) {
+        if (isTruncated) {
+            return "The data has a fraction in the property " + name + " of " + type.getName()
+                    + ", which is an integer here. Restore its type.";
+        }
+        return "The data has the unknown property " + name + " of " + type.getName()
+                + missing.map(other -> ", and lacks " + other
+                                + ". If that is a rename, first deploy a release that reads both names with @JsonAlias")
+                        .orElse("")
+                + ". List a removed property in @Removed, or remove it in the transform of a JacksonMigration.";
+    }
 
     /**
      * Compares two {@linkplain FormerProperties#normalize normalized} trees.
@@ -51,20 +68,44 @@ record SkippedProperty(String name, Optional<String> missing) {
                 }
             });
             boolean hasValue = !JacksonDifferences.ZEROS.containsAll(lost)
-                    || (!lost.isEmpty() && JacksonDifferences.leavesOf(nodes).anyMatch(SkippedProperty::isString));
+                    || (!lost.isEmpty() && nodes.stream().anyMatch(node -> isContainer(node) || isString(node)));
             Optional<String> target = missing.keySet().stream()
                     .filter(other -> hasValue
                             || (!lost.isEmpty() && hasOtherDefault(other, missing.get(other), structure.get())))
                     .findFirst();
             if (hasValue || target.isPresent()) {
-                found.add(new SkippedProperty(name, target));
+                found.add(new SkippedProperty(name, target, false));
             }
         });
         before.forEach((name, nodes) -> {
             if (after.containsKey(name)) {
+                if (isTruncated(nodes, after.get(name))) {
+                    found.add(new SkippedProperty(name, Optional.empty(), true));
+                }
                 compare(nodes, after.get(name), structure, found);
             }
         });
+    }
+
+    /** Jackson reads 1.5 as 1 into an integer. */
+    private static boolean isTruncated(List<?> received, List<?> rewritten) {
+        List<String> read = numbersIn(rewritten).map(String::valueOf).toList();
+        return !read.isEmpty()
+                && read.stream().allMatch(INTEGER.asMatchPredicate())
+                && numbersIn(received)
+                        .anyMatch(number -> JacksonDifferences.textOf(number).contains("."));
+    }
+
+    /** Returns the numbers and booleans among {@code nodes}, also those in arrays. */
+    private static Stream<?> numbersIn(List<?> nodes) {
+        return nodes.stream()
+                .filter(node -> node != null && !(node instanceof Map))
+                .flatMap(node -> node instanceof List<?> elements ? numbersIn(elements) : Stream.of(node))
+                .filter(node -> !isString(node));
+    }
+
+    private static boolean isContainer(@Nullable Object node) {
+        return node instanceof Map || node instanceof List;
     }
 
     private static boolean isString(@Nullable Object node) {

@@ -16,8 +16,6 @@ public final class ClassFacts {
     public enum Kind {
         /** A Jackson class, its version and its structure. */
         JACKSON_STRUCTURE,
-        /** A Jackson class, its version, the hash of a structure, and a number: odd for its rollback, and even for its return. */
-        JACKSON_ROLLBACK,
         /** A version of a class, and a field from which an undeclared migration may have changed another. */
         MIGRATION_INPUT,
         /** The id of an enum, a name that it has reused, and the constant that had this name before. */

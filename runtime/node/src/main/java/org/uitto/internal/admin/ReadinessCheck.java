@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
+import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ViewStatus;
 import org.uitto.role.GroupStatus;
@@ -196,8 +197,14 @@ public record ReadinessCheck(
         // A leader may have truncated the recovered log since.
         long toReplay =
                 Math.min(recoveredIndex.applyAsLong(own.group()), own.lastLog().index()) - replica.appliedIndex();
+        // The log counts as applied while a part that has started late still has to apply its own events.
+        Optional<PartStatus> loading = replica.parts().stream()
+                .filter(part -> part.state() == PartStatus.State.STARTING)
+                .findFirst();
         if (toReplay > 0) {
             return obstacle(own, "it is still replaying its log, of which " + toReplay + " entries remain.");
+        } else if (isStarting && loading.isPresent()) {
+            return obstacle(own, "it is still loading " + loading.get().group() + ".");
         } else if (own.role() == Role.LEADER || own.quiescent()) {
             // A follower becomes quiescent only when it has the whole log.
             return CompletableFuture.completedFuture(ofAppliedIndex(replica, own.commitIndex()));

@@ -139,8 +139,7 @@ public final class SplitChecks {
     }
 
     /**
-     * Fails with an {@link IllegalStateException} if a voter of the group skips stored data. It would not hand over its state, and
-     * its replica of the new group could take no snapshot.
+     * Fails with an {@link IllegalStateException} if a voter of the group cannot read its state, and so would not hand it over.
      */
     private CompletionStage<Void> requireCompleteStates(String group) {
         return groups.leader(group)
@@ -156,12 +155,20 @@ public final class SplitChecks {
                             .map(status -> status.group().node())
                             .toList();
                     if (!nodes.isEmpty()) {
-                        throw new IllegalStateException(
-                                "The split is refused, because the nodes " + nodes + " skip data of " + group
-                                        + " that another release of the application has written. Nothing has moved. Finish the rolling update, or declare"
-                                        + " the fields that are no longer needed with @Removed; see docs/reference/class-changes.md.");
+                        throw new UnreadableDataException(nodes, group);
                     }
                 });
+    }
+
+    /** Refuses a split, because the release of some voters cannot read the state of a group. */
+    public static final class UnreadableDataException extends IllegalStateException {
+        private static final long serialVersionUID = 1;
+
+        private UnreadableDataException(List<NodeId> nodes, Object group) {
+            super("The split is refused, because the nodes " + nodes + " cannot read data of " + group
+                    + " that another release of the application has written. Nothing has moved. Deploy a release that can read it;"
+                    + " see docs/operate/releases.md.");
+        }
     }
 
     private static Map<String, String> votersThatAreUp(GroupStatus leader) {

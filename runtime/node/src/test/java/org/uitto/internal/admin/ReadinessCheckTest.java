@@ -28,10 +28,12 @@ import org.uitto.log.NodeId;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.node.internal.Remoting;
 import org.uitto.replicated.PartStatus;
+import org.uitto.replicated.PartStatus.State;
 import org.uitto.replicated.ReleaseStatus;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.ViewStatus;
 import org.uitto.replicated.internal.protocol.ReplicaInput.GetReplicaStatus;
+import org.uitto.replicated.internal.proxy.KnownAddresses;
 import org.uitto.role.DiskStatus;
 import org.uitto.role.GroupStatus;
 import org.uitto.role.GroupStatus.Role;
@@ -246,6 +248,39 @@ class ReadinessCheckTest {
                     reasonsBesideACheckingLeader(isChecking, 1, 0));
             assertEquals(List.of(), reasonsBesideACheckingLeader(isChecking, 1, 1));
             assertEquals(List.of(), reasonsBesideACheckingLeader(isChecking, 0, 0));
+        }
+    }
+
+    @Test
+    void waitsForATypeThatIsStillApplyingItsEvents() {
+        for (Kind kind : Kind.values()) {
+            assertEquals(
+                    List.of("g: it is still loading entities-User."), reasons(withPart(kind, State.STARTING), LAST));
+            assertEquals(List.of(), reasons(withPart(kind, State.RUNNING), LAST));
+        }
+    }
+
+    private static ReplicaStatus withPart(Kind kind, State state) {
+        return ofLog(kind, List.of(), List.of(new PartStatus("entities-User", state, Optional.empty())));
+    }
+
+    @Test
+    void aFollowerWouldNotKeepTheLeadershipBesideALeaderWithMoreTypes() {
+        for (State ofLeader : List.of(State.RUNNING, State.SUSPENDED)) {
+            ActorRef<GetReplicaStatus> leader = KIT.spawn(Behaviors.receiveMessage(request -> {
+                request.reply(withPart(Kind.LEADER, ofLeader));
+                return Behaviors.same();
+            }));
+            LeaderSearch search = new LeaderSearch(
+                    new AdminClient(KIT.system(), UittoSettings.of(KIT.system()), new FixedRemoting(leader)),
+                    _ -> new KnownAddresses(List.of("127.0.0.1:1"), List::of));
+
+            assertEquals(
+                    ofLeader == State.SUSPENDED,
+                    LeadershipEligibility.wouldKeep(
+                                    withPart(Kind.FOLLOWER, State.SUSPENDED), search, Duration.ofSeconds(30))
+                            .toCompletableFuture()
+                            .join());
         }
     }
 

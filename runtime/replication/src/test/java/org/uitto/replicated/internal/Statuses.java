@@ -17,18 +17,22 @@ public final class Statuses {
 
     /** Returns the status of a follower whose log ends with {@code last} and is fully committed. */
     public static GroupStatus follower(LogPosition last) {
-        NodeId self = new NodeId("a");
+        return of(GroupStatus.Role.FOLLOWER, Configuration.of(List.of(new NodeId("a"))), last);
+    }
+
+    /** Returns the status of node a. */
+    public static GroupStatus of(GroupStatus.Role role, Configuration members, LogPosition last) {
         return new GroupStatus(
                 new GroupId("g"),
-                self,
+                new NodeId("a"),
                 1,
-                GroupStatus.Role.FOLLOWER,
+                role,
                 1,
                 Optional.empty(),
                 Optional.empty(),
                 new LogStatus(LogPosition.ZERO, last, last.index(), last.index(), Optional.empty(), 0, 0),
                 new DiskStatus(0, 0, 0),
-                Configuration.of(List.of(self)),
+                members,
                 0,
                 List.of(),
                 Optional.empty(),

@@ -178,8 +178,23 @@ class FirstUseTest {
         List.copyOf(nodes.keySet()).forEach(this::stop);
     }
 
+    @Tag("thorough")
+    @Test
+    void aConstantDefaultNeedsNoUpgrade() {
+        settings = "uitto.raft.initial-protocol-version = 8";
+        writeBesideACanaryWithTags();
+        rollBackTags();
+    }
+
     @Test
     void aFieldWithAConstantDefaultIsRolledOutAndBackWithoutAFailedWrite() {
+        writeBesideACanaryWithTags();
+        assertRefused(
+                "a value in the field tags", () -> users("c").create("bert", new TaggedUser("Bert", List.of("new"))));
+        rollBackTags();
+    }
+
+    private void writeBesideACanaryWithTags() {
         start(Release.FIRST, "a", "b", "c");
         deploy("c", Release.TAGS);
 
@@ -191,9 +206,9 @@ class FirstUseTest {
                     Optional.of(new TaggedUser("Anna!", List.of())), users("c").get("by-" + leader));
             assertEquals(Role.LEADER, status(leader).group().role());
         }
-        assertRefused(
-                "a value in the field tags", () -> users("c").create("bert", new TaggedUser("Bert", List.of("new"))));
+    }
 
+    private void rollBackTags() {
         deploy("c", Release.FIRST);
         assertEquals(Optional.of(new User("Anna!")), users("c").get("by-c"));
     }

@@ -20,6 +20,7 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.StoredValue;
+import org.uitto.kryo.UnreadableBytesException;
 import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.FailedEntities.Failure;
@@ -177,7 +178,9 @@ final class EntityFailures<Command> {
                         record,
                         event instanceof Happened happened ? happened.withEvent(valueOf(happened.event())) : event);
             } catch (Throwable e) {
-                Failure failure = failure(event, ApplicationExceptionPolicy.contain(e), logs);
+                // The cause of a refusal is already contained, which is slow.
+                Failure failure = failure(
+                        event, e instanceof UnreadableBytesException ? e : ApplicationExceptionPolicy.contain(e), logs);
                 return next.with(
                         slice,
                         id,

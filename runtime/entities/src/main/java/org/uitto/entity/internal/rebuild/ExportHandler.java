@@ -143,7 +143,7 @@ final class ExportHandler {
     /** Adds the line of an entity, and returns the size of its state. A state may be mutable, so the other thread gets only its bytes. */
     private int take(String id, EntityRecord record, List<Consumer<ExportWriter>> lines) {
         if (record instanceof FailedEntityRecord failed) {
-            lines.add(writer -> writer.addError(id, failed.failure().text()));
+            lines.add(writer -> writer.addError(id, failed.describe(KryoCodec.get(context.system()))));
             return 0;
         }
         try {

@@ -155,7 +155,7 @@ public final class HeldEntities implements AutoCloseable {
 
     private RestingValue stored(String id, EntityRecord entity) throws KryoSerializationException {
         if (entity.orFailed(id) instanceof FailedEntityRecord failed) {
-            throw unreadable(id, failed.failure().text());
+            throw unreadable(id, failed.describe(codec));
         }
         return entity.serialized(codec);
     }

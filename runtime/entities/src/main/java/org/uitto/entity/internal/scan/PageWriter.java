@@ -173,7 +173,7 @@ final class PageWriter implements ChunkWriter.Pages {
         int lengthBefore = lines.text().length();
         try {
             if (record instanceof FailedEntityRecord failed) {
-                lines.addError(id, failed.failure().text());
+                lines.addError(id, failed.describe(codec));
             } else if (rows == null) {
                 lines.addState(id, record.sequenceNr(), record.times(), record.serialized(codec));
             } else {

@@ -4,14 +4,18 @@ import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityEvent;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.entity.EntityEvent.TimersSet;
 import org.uitto.kryo.ClassShapes;
+import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoLimits;
+import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.StoredValue;
+import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.replicated.FailedEntities.Failure;
 import scala.collection.SeqOps;
 import scala.collection.immutable.Vector;
@@ -27,6 +31,8 @@ import scala.collection.immutable.Vector$;
 public final class FailedEntityRecord extends EntityRecord {
     /** The class id that marks it in a snapshot: that of null, which is never a state. */
     static final int CLASS_ID = -1;
+
+    private static final String NOT_ATTEMPTED = "its stored state was not deserialized";
 
     /** Null if the entity had no event before the pending ones. */
     private final @Nullable Object lastState;
@@ -48,9 +54,23 @@ public final class FailedEntityRecord extends EntityRecord {
     /** Returns an entity without pending events, whose {@code state} had timers at {@code times}. */
     public static FailedEntityRecord of(String id, @Nullable Object state, long[] times, long sequenceNr) {
         Vector<EntityEvent> none = Vector$.MODULE$.empty();
-        FailedEntityRecord record = new FailedEntityRecord(
-                state, sequenceNr, none, new Failure(id, "", "its stored state was not deserialized"));
+        FailedEntityRecord record = new FailedEntityRecord(state, sequenceNr, none, new Failure(id, "", NOT_ATTEMPTED));
         return times.length == 0 ? record : record.with(EntityRecord.timersSet(id, times));
+    }
+
+    /** Describes the failure. The disk store does not keep its reason, so this finds that of a refused value again. */
+    public String describe(KryoCodec codec) {
+        Object event = !pending.isEmpty() && pending.head() instanceof Happened next ? next.event() : null;
+        try {
+            for (Object value : Arrays.asList(lastState, event)) {
+                if (value instanceof StoredValue stored && failure.error().equals(NOT_ATTEMPTED)) {
+                    stored.value(codec, new VersionDifferences());
+                }
+            }
+            return failure.text();
+        } catch (KryoSerializationException e) {
+            return new Failure(failure.entityId(), "", String.valueOf(e.getMessage())).text();
+        }
     }
 
     /** Returns this with the pending events of {@code other}, without the first {@code skipped}, after its own. */

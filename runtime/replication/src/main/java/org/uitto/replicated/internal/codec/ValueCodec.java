@@ -27,14 +27,15 @@ import org.uitto.kryo.AskHome;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializer;
-import org.uitto.kryo.Omission;
 import org.uitto.kryo.SerializerBindings;
 import org.uitto.kryo.ShapeReader;
 import org.uitto.kryo.SizeLimit;
 import org.uitto.kryo.UnreadableBytesException;
 import org.uitto.kryo.internal.jackson.JacksonVersionCheck;
 import org.uitto.kryo.internal.release.ClassVersions;
+import org.uitto.kryo.internal.release.Omission;
 import org.uitto.kryo.internal.release.ReadMode;
+import org.uitto.kryo.internal.release.UnknownTypeException;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.internal.part.Blank;
@@ -158,7 +159,7 @@ public final class ValueCodec {
 
         /** Returns what this node's classes lack, if the value comes from a newer version of the application. */
         public Optional<Omission> unknown() {
-            return getCause() instanceof UnreadableBytesException unreadable ? unreadable.unknown() : Optional.empty();
+            return ExceptionCauses.first(UnknownTypeException.class, getCause()).map(UnknownTypeException::omission);
         }
 
         /** Returns whether a serializer has rejected the bytes, which it might accept with other classes. */

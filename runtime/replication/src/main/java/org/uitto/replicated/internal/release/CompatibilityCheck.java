@@ -136,7 +136,8 @@ final class CompatibilityCheck {
         return new ReleaseStatus(
                 checks.applied.storeVersions().isChecking()
                         || checks.versions.isCheckingCommandsFirst()
-                        || checks.constraints().isChecking(),
+                        || checks.constraints().isChecking()
+                        || checks.countParts(PartStatus.State.STARTING) > 0,
                 unserved().count(),
                 checks.applied.skipped().isBehind(),
                 Stream.concat(incompatibilities().stream(), restrictions().errors().stream())

@@ -1,7 +1,7 @@
 package org.uitto.replicated.internal.release;
 
 import java.util.stream.Stream;
-import org.uitto.kryo.Omission;
+import org.uitto.kryo.internal.release.Omission;
 
 /** A field or class that a snapshot lacks, and the reason. */
 public record MissingData(Omission subject, Cause cause) {

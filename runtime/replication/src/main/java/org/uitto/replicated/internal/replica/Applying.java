@@ -119,7 +119,7 @@ abstract sealed class Applying<Command, Event, State> extends Replica<Command, E
                                 .map(MissingData::ofStored)
                                 .allMatch(MissingData::isRemovedField)
                         ? "the removal can no longer be rolled back: deploy a release without these fields, or restore an earlier backup; see docs/reference/class-changes.md."
-                        : "those values are lost: run that release with @Removed for these fields, take a snapshot on each node, and deploy this one again.");
+                        : "those values are lost. Run a release that lacks these fields and lists them in @Removed. To use them again, first take a snapshot on each node with that release.");
         getContext().getLog().warn(reason);
         replica.applied.passToStore(); // The store closes only a state that it has been given.
         replica.applied.discard();

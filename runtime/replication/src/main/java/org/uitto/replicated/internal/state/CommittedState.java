@@ -15,7 +15,7 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.ClassShapes;
-import org.uitto.kryo.Omission;
+import org.uitto.kryo.internal.release.Omission;
 import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.log.EntryBatch;

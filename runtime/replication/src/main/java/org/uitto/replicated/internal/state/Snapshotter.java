@@ -17,7 +17,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
-import org.uitto.kryo.Omission;
+import org.uitto.kryo.internal.release.Omission;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.NodeId;
@@ -166,11 +166,6 @@ public final class Snapshotter implements SnapshotControl {
     @Override
     public long latestIndex() {
         return isInProgress() ? Math.max(latestIndex, inProgressIndex) : latestIndex;
-    }
-
-    /** Returns the index of the latest snapshot that was restored or stored; 0 without any. */
-    public long storedIndex() {
-        return latestIndex;
     }
 
     /** Sets whether the state is valid. No snapshot is taken of a diverged state. */

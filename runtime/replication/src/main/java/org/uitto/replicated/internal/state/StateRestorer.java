@@ -2,7 +2,7 @@ package org.uitto.replicated.internal.state;
 
 import java.util.Map;
 import java.util.Optional;
-import org.uitto.kryo.Omission;
+import org.uitto.kryo.internal.release.Omission;
 import org.uitto.log.EntryMetadata;
 import org.uitto.log.LogPosition;
 import org.uitto.log.internal.LineageFormat;

@@ -12,6 +12,7 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.RebuildReport;
 import org.uitto.entity.SimulatedEntityType;
 import org.uitto.entity.internal.layout.Split;
+import org.uitto.internal.admin.SplitChecks;
 import org.uitto.log.NodeId;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.testkit.SeededRandom;
@@ -131,13 +132,15 @@ final class ConcurrentOperations {
 
     private CompletionStage<?> split(boolean mustSucceed) {
         int slice = chooseSlice();
+        long startNanos = world.nowNanos();
         return remoteType().split(slice, SPLIT_TIMEOUT).handle((group, failure) -> {
-            // No release stores a value that its predecessor cannot represent, but a refused snapshot also counts as
-            // skipped data.
             boolean mayFail = !mustSucceed
-                    && (!String.valueOf(failure).contains("skip data")
-                            || cluster.workload().mayRefuseSnapshots())
-                    && (failure instanceof TimeoutException || failure instanceof IllegalStateException);
+                    && switch (failure) {
+                        case SplitChecks.UnreadableDataException _ ->
+                            cluster.workload().releases().lacksStateSince(startNanos);
+                        case TimeoutException _, IllegalStateException _ -> true;
+                        case null, default -> false;
+                    };
             cluster.require(
                     failure == null ? group.minSlice() == slice : mayFail, "A split failed", slice, group, failure);
             return slice;
@@ -162,7 +165,7 @@ final class ConcurrentOperations {
                 .thenCompose(_ -> times == 1 ? CompletableFuture.completedFuture(true) : rebuild(times - 1));
     }
 
-    /** A replica that has installed a snapshot may lack events for a while, and a leader with old classes cannot represent new ones. */
+    /** A replica that has installed a snapshot may lack events for a while. */
     private void checkRebuild(RebuildReport report, @Nullable Throwable failure) {
         if (failure != null) {
             boolean isUnavailable = failure instanceof TimeoutException || failure instanceof ReplicationException;
@@ -170,17 +173,12 @@ final class ConcurrentOperations {
             return;
         }
         cluster.require(
-                report.changedCount() == 0 || cluster.workload().mayRebuildChangeStates(),
+                report.changedCount() == 0 || !cluster.workload().releases().computeEqualStates(),
                 "A rebuild with the same handler changed a state",
                 report);
         boolean mayLackEvents = !cluster.isFailureFree() || !setup.keepsEvents();
-        boolean mayLackClasses = setup.operations().contains(Operation.UPDATE);
         for (String reason : report.refusals().values()) {
-            cluster.require(
-                    (mayLackEvents && reason.contains("incomplete"))
-                            || (mayLackClasses && reason.contains("cannot represent")),
-                    "A rebuild refused an entity",
-                    report);
+            cluster.require(mayLackEvents && reason.contains("incomplete"), "A rebuild refused an entity", report);
         }
         if (report.unchangedCount() > 0) {
             cluster.count("OUTCOME: REBUILT");

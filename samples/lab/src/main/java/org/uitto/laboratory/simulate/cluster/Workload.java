@@ -41,14 +41,22 @@ public interface Workload {
         return true;
     }
 
-    /** Returns whether a rebuild may change a state, although the event handler is the same. */
-    default boolean mayRebuildChangeStates() {
-        return false;
+    /** Returns what follows from the releases of the application that the run has deployed so far. */
+    default Releases releases() {
+        return new Releases() {};
     }
 
-    /** Returns whether a node may refuse the snapshot of a peer, whose release has removed a field. */
-    default boolean mayRefuseSnapshots() {
-        return false;
+    /** The specification of the releases of a run. The defaults hold for a single release. */
+    interface Releases {
+        /** Returns whether all compute the same state from the same events, so that a rebuild changes none. */
+        default boolean computeEqualStates() {
+            return true;
+        }
+
+        /** Returns whether, since that time, a node has run a release that needs a field which another has removed from its snapshots. */
+        default boolean lacksStateSince(long startNanos) {
+            return false;
+        }
     }
 
     /** Returns the next entity to erase, if there is one. */

@@ -265,13 +265,8 @@ public final class ProgramWorkload implements Workload {
     }
 
     @Override
-    public boolean mayRebuildChangeStates() {
-        return rollouts.mayHaveOtherFields();
-    }
-
-    @Override
-    public boolean mayRefuseSnapshots() {
-        return rollouts.mayLackFields();
+    public Releases releases() {
+        return rollouts.specification;
     }
 
     @Override

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.uitto.laboratory.simulate.cluster.Workload;
 import org.uitto.laboratory.simulate.program.Program.Feature;
 import org.uitto.log.NodeId;
 
@@ -16,7 +18,9 @@ import org.uitto.log.NodeId;
  * <p>That is only while a node runs a release which refuses values that a release of this run may have stored. Even then no request may fail in
  * a rollout or behind a canary, unless the run has faults or predates protocol version 9.
  */
-final class ReleaseSpecification {
+final class ReleaseSpecification implements Workload.Releases {
+    private static final Set<Edit> REMOVALS = Set.of(Edit.REMOVE_JDK_FIELD, Edit.REMOVE_MIGRATION);
+
     private record Interval(long startNanos, long endNanos) {}
 
     private final Program program;
@@ -25,6 +29,10 @@ final class ReleaseSpecification {
     private final Map<NodeId, Set<Edit>> running = new TreeMap<>();
     private final List<Interval> refusals = new ArrayList<>();
     private boolean isRollingBack;
+
+    /** The end of the last time in which a node has needed a removed field. */
+    private long lackedStateNanos = -1;
+
     private long sinceNanos;
 
     /** @param asksVoters whether each leader can ask all voters before it stores something new */
@@ -71,7 +79,32 @@ final class ReleaseSpecification {
         if (mayRefuse) {
             refusals.add(new Interval(sinceNanos, nowNanos));
         }
+        if (lacksState()) {
+            lackedStateNanos = nowNanos;
+        }
         sinceNanos = nowNanos;
+    }
+
+    private boolean lacksState() {
+        return REMOVALS.stream()
+                .anyMatch(removal -> deployed.stream().anyMatch(writer -> writer.contains(removal))
+                        && running.values().stream().anyMatch(reader -> !reader.contains(removal)));
+    }
+
+    @Override
+    public boolean lacksStateSince(long startNanos) {
+        return lacksState() || lackedStateNanos >= startNanos;
+    }
+
+    @Override
+    public boolean computeEqualStates() {
+        return deployed.stream()
+                        .map(release -> release.stream()
+                                .filter(edit -> edit == Edit.FILL_FIELD || REMOVALS.contains(edit))
+                                .collect(Collectors.toSet()))
+                        .distinct()
+                        .count()
+                == 1;
     }
 
     /** Returns whether a request that was in progress during these times may have been refused as unreadable. */

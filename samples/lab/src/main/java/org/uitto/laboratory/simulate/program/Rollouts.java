@@ -51,7 +51,7 @@ final class Rollouts {
     private final Consumer<Boolean> onStep;
 
     private final Program program;
-    private final ReleaseSpecification specification;
+    final ReleaseSpecification specification;
     private final EntityCluster cluster;
     private final OperatorCommands commands;
     private final SeededRandom random;
@@ -118,24 +118,6 @@ final class Rollouts {
 
     private void setRollingBack(boolean rollsBack) {
         specification.setRollingBack(rollsBack, cluster.world().nowNanos());
-    }
-
-    /** Returns whether a release may run on states in which a later one has filled or removed a field.  */
-    boolean mayHaveOtherFields() {
-        return differIn(Edit.FILL_FIELD) || mayLackFields();
-    }
-
-    /** Returns whether a release may get states from which a later one has removed a field. */
-    boolean mayLackFields() {
-        return differIn(Edit.REMOVE_JDK_FIELD) || differIn(Edit.REMOVE_MIGRATION);
-    }
-
-    private boolean differIn(Edit edit) {
-        return systems.keySet().stream()
-                        .map(edits -> edits.contains(edit))
-                        .distinct()
-                        .count()
-                > 1;
     }
 
     /** Deploys a release with a few edits, and may roll it back. A faulty one may come first. */
@@ -376,9 +358,6 @@ final class Rollouts {
             cluster.world().runFor(Duration.ofMillis(100L * probe));
             List<String> reasons = commands.reasonsNotReady(canary);
             cluster.require(!reasons.isEmpty(), "A release that cannot read an entity is ready", canary, faulty);
-            if (reasons.toString().contains("is still checking whether it can")) {
-                cluster.count("RELEASE: CANARY AWAITS PEERS");
-            }
         }
         types.checkService();
         deploy(current(), List.of(canary));
@@ -432,7 +411,7 @@ final class Rollouts {
         int[] refusals = {0};
         cluster.await(
                 "A node with a correct release did not become ready",
-                () -> commands.reasonsNotReady(node).stream().allMatch(this::isUnseenMigration)
+                () -> isReady(node, release)
                         || cluster.invariants().layout().groups(Cart.KEY).stream()
                                 .noneMatch(group -> membersOf(cluster.raftGroupOf(group.name()))
                                         .contains(node))
@@ -441,12 +420,23 @@ final class Rollouts {
         return refusals[0] < REFUSED_CHECKS;
     }
 
-    /** Returns whether {@code reason} is about a group without entities, in which no value could show that a migration has run. */
-    private boolean isUnseenMigration(String reason) {
-        return reason.contains("may have been skipped")
-                && Stream.concat(CommandGenerator.ENTITY_IDS.stream(), Stream.of(ProgramRequests.IDLE_ENTITY))
-                        .map(id -> cluster.groupOf(cluster.invariants().layout().ownerOf(Cart.KEY.sliceOf(id))))
-                        .noneMatch(group -> reason.contains(group + ":"));
+    /** A group without entities keeps a node unready in the removal of a migration, because no value can show that it has run. */
+    private boolean isReady(NodeId node, Set<Edit> release) {
+        int reasonCount = commands.reasonsNotReady(node).size();
+        if (reasonCount == 0 || !release.contains(Edit.REMOVE_MIGRATION)) {
+            return reasonCount == 0;
+        }
+        var layout = cluster.invariants().layout();
+        Set<String> used = Stream.concat(CommandGenerator.ENTITY_IDS.stream(), Stream.of(ProgramRequests.IDLE_ENTITY))
+                .map(id -> cluster.groupOf(layout.ownerOf(Cart.KEY.sliceOf(id))))
+                .collect(Collectors.toSet());
+        return reasonCount
+                == layout.groups(Cart.KEY).stream()
+                        .map(group -> cluster.raftGroupOf(group.name()))
+                        .filter(group -> !used.contains(group))
+                        .flatMap(group -> commands.status(node, group).stream())
+                        .filter(status -> status.release().unreadableCount() > 0)
+                        .count();
     }
 
     /** Returns whether a replica serves nothing, because its snapshot lacks a removed field. */

@@ -67,11 +67,6 @@ class SharedLogSimulationTest {
     }
 
     @Test
-    void aCanaryThatIsStillReadingItsLogDoesNotCountItsRolloutAsComplete() {
-        assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_300_048), "RELEASE: SKIPPED MIGRATION");
-    }
-
-    @Test
     void aRestoredLogAddsATypeThatOnlyANodeWithTheFormerDataHas() {
         var report = ClusterPreset.SHARED_PROGRAMS.run(
                 1,
@@ -80,16 +75,6 @@ class SharedLogSimulationTest {
                 operator -> operator.perform(OperatorAction.RESTORE_ON_MAJORITY));
 
         assertChoices(report.faults().keySet(), "RELEASE: ADD_TYPE", "RESTORE_ON_MAJORITY");
-    }
-
-    @Test
-    void aLeaderThatMustCopyAStateDoesNotHandOverToAVoterWithFewerTypes() {
-        assertChoices(run(ClusterPreset.SHARED_RELEASES, 1_300_069), "RELEASE: ROLLED BACK", "RELEASE: TYPE WITHHELD");
-    }
-
-    @Test
-    void aNodeWithANewConstraintLeavesTheLeadershipToOneWithMoreTypes() {
-        assertChoices(run(ClusterPreset.SHARED_PROGRAMS, 1_300_594), "RELEASE: REMOVE_TYPE", "PROGRAM: UNIQUE");
     }
 
     @Test

@@ -1,4 +1,4 @@
-package org.uitto.kryo;
+package org.uitto.kryo.internal.release;
 
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.RegisteredType;
@@ -23,23 +23,23 @@ public record Omission(int classId, String part, String text) {
         return new Omission(UNSPECIFIED, "", text);
     }
 
-    static Omission ofClass(int id) {
+    public static Omission ofClass(int id) {
         String cause = RegisteredType.isInNamedRange(id)
                 ? " (a new class, or one that was renamed or moved without @Formerly)"
                 : "";
         return new Omission(id, "", "the class of id " + id + cause);
     }
 
-    static Omission ofPart(int id, Class<?> type, String part) {
+    public static Omission ofPart(int id, Class<?> type, String part) {
         return new Omission(id, part, part + " of " + type.getName());
     }
 
-    boolean isUnspecified() {
+    public boolean isUnspecified() {
         return classId == UNSPECIFIED;
     }
 
     /** Returns whether a class with this schema knows the omitted element. */
-    boolean isIn(ClassSchema schema) {
+    public boolean isIn(ClassSchema schema) {
         if (part.startsWith(NUMBERED)) {
             return schema.parts().size() >= Integer.parseInt(part.substring(NUMBERED.length()));
         }

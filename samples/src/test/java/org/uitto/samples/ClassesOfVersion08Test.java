@@ -1,0 +1,146 @@
+package org.uitto.samples;
+
+import static org.awaitility.Awaitility.waitAtMost;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.uitto.samples.PaymentNode.TIMEOUT;
+
+import com.typesafe.config.ConfigUtil;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.uitto.Raft;
+import org.uitto.log.NodeId;
+import org.uitto.reach.internal.PortAllocator;
+import org.uitto.samples.PaymentNode.FeeRemoved;
+import org.uitto.samples.PaymentNode.WithFee;
+import org.uitto.samples.PaymentNode.WithTags;
+import org.uitto.samples.PaymentNode.WithoutFee;
+
+/** Uitto 0.8 skips the fields that a release lacks, and knows no constant defaults. The versions of the event share an id. */
+@Tag("thorough")
+@Timeout(300)
+class ClassesOfVersion08Test {
+    /** Writes enough for a snapshot, even if the node postpones that. */
+    private static final String BUSY = """
+            uitto.snapshot { after-log-bytes = 2 KiB, retained-log-bytes = 1 KiB }
+            payment { id = bert, count = 500 }
+            """;
+
+    private final int port = PortAllocator.next();
+    private String cluster = "uitto.members.a = \"127.0.0.1:" + port + "\"\n";
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    @Test
+    void aSnapshotWithoutSkippedValuesOpensOnceTheirRemovalIsDeclared() throws Exception {
+        runOld(WithFee.class, "");
+        runOld(WithoutFee.class, BUSY);
+
+        for (Class<?> event : List.of(WithoutFee.class, WithFee.class)) {
+            run(
+                    settings(event),
+                    node -> waitAtMost(TIMEOUT)
+                            .until(
+                                    () -> reasons(node).toString(),
+                                    text -> text.contains("lacks fee") && text.contains("@Removed")));
+        }
+        run(settings(FeeRemoved.class), node -> assertEquals("FeeRemoved[net=5]", PaymentNode.pay(node, 0)));
+    }
+
+    @Test
+    void aSnapshotOfASharedLogStillHasTheSkippedValues() throws Exception {
+        cluster += "uitto.entities.shared-log = main\n";
+        runOld(WithFee.class, "");
+        runOld(WithoutFee.class, BUSY);
+
+        run(settings(WithoutFee.class), node -> {
+            Throwable refusal = assertThrows(CompletionException.class, () -> PaymentNode.pay(node, 0));
+            assertTrue(refusal.toString().contains("a value in the field fee"), refusal::toString);
+        });
+        run(settings(WithFee.class), node -> assertEquals("WithFee[net=5, fee=3]", PaymentNode.pay(node, 0)));
+    }
+
+    @Test
+    void bothVersionsShareAClassWithAConstantDefault() throws Exception {
+        int other = PortAllocator.next();
+        cluster += "uitto.members.b = \"127.0.0.1:" + other + "\"\nuitto.entities.shared-log = main\n";
+        try (ReleasedProcess old = startOld(settings(WithTags.class))) {
+            run(settings("b", other, WithTags.class), node -> {
+                old.awaitOutput(PaymentNode.REPLY + "WithTags[net=5, tags=[]]");
+                elect(node, "b");
+                assertEquals("WithTags[net=5, tags=[]]", PaymentNode.pay(node, 0));
+                PaymentNode.pay(node, 6);
+                elect(node, "a");
+                assertEquals("WithTags[net=6, tags=[]]", PaymentNode.pay(node, 0));
+                waitAtMost(TIMEOUT).until(() -> reasons(node), List::isEmpty);
+            });
+        }
+    }
+
+    private static void elect(ActorSystem<Void> node, String name) {
+        Optional<NodeId> target = Optional.of(new NodeId(name));
+        waitAtMost(TIMEOUT)
+                .until(() -> Raft.get(node)
+                        .operations()
+                        .transferLeadership("shared-main", target, TIMEOUT)
+                        .toCompletableFuture()
+                        .join()
+                        .leader()
+                        .equals(target));
+    }
+
+    private void runOld(Class<?> event, String more) throws Exception {
+        try (ReleasedProcess old = startOld(settings(event) + more)) {
+            old.awaitOutput(PaymentNode.REPLY);
+            old.stop();
+        }
+    }
+
+    private ReleasedProcess startOld(String settings) throws IOException {
+        return new ReleasedProcess(folder, ReleasedJar.path(8), PaymentNode.class, settings, "5");
+    }
+
+    private static void run(String settings, Consumer<ActorSystem<Void>> check) {
+        ActorSystem<Void> node = PaymentNode.start(settings);
+        try {
+            check.accept(node);
+        } finally {
+            node.terminate();
+            node.getWhenTerminated().toCompletableFuture().join();
+        }
+    }
+
+    private static List<String> reasons(ActorSystem<Void> node) {
+        return Raft.get(node)
+                .operations()
+                .readiness(TIMEOUT)
+                .toCompletableFuture()
+                .join()
+                .reasons();
+    }
+
+    private String settings(Class<?> event) {
+        return settings("a", port, event);
+    }
+
+    private String settings(String node, int ownPort, Class<?> event) {
+        return PaymentNode.settings(ownPort)
+                + cluster
+                + """
+                uitto { node = %s, data-directory = %s, kryo.registrations."%3$s" = 3000 }
+                payment.event = "%3$s"
+                """.formatted(
+                        node, ConfigUtil.quoteString(folder.resolve(node).toString()), event.getName());
+    }
+}

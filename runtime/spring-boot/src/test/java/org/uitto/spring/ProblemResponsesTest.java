@@ -55,6 +55,7 @@ class ProblemResponsesTest {
                             SECRET, 0, Optional.of(StatusReply.error(new IOException(SECRET)))),
                     409),
             Map.entry(new ReplicationException.DuplicateKey(SECRET, "email"), 409),
+            Map.entry(new ReplicationException.BrokenReference(SECRET, "Pet.ownerId"), 409),
             Map.entry(new ReplicationException.UniqueUnavailable(SECRET), 503),
             Map.entry(new ReplicationException.UnknownOutcome(SECRET), 504));
 
@@ -72,9 +73,12 @@ class ProblemResponsesTest {
             ProblemDetail problem = Objects.requireNonNull(response.getBody());
             assertEquals(expected.getValue(), problem.getStatus(), expected.getKey()::toString);
             assertEquals(
-                    expected.getKey() instanceof ReplicationException.DuplicateKey
-                            ? Map.of("retrySafe", false, "constraint", "email")
-                            : Map.of("retrySafe", false),
+                    switch (expected.getKey()) {
+                        case ReplicationException.DuplicateKey _ -> Map.of("retrySafe", false, "constraint", "email");
+                        case ReplicationException.BrokenReference _ ->
+                            Map.of("retrySafe", false, "reference", "Pet.ownerId");
+                        default -> Map.of("retrySafe", false);
+                    },
                     problem.getProperties());
             assertFalse(problem.toString().contains("no effect"), "An earlier call of the request may have had one");
             assertFalse(response.getHeaders().containsHeader("Retry-After"));

@@ -36,6 +36,7 @@ class ReleasedApiTest {
                         "org.uitto.entity.records.RecordCommand$Create.mayLackRemovedFields(): METHOD_REMOVED",
                         "org.uitto.entity.records.RecordCommand$Create.overwritesValues(): METHOD_REMOVED",
                         "org.uitto.entity.records.RecordCommand$Replace.mayLackRemovedFields(): METHOD_REMOVED",
+                        "org.uitto.kryo.UnreadableBytesException.unknown(): METHOD_REMOVED",
                         "org.uitto.backup.RestoreChoice(java.util.Map, java.util.OptionalInt): CONSTRUCTOR_REMOVED",
                         "org.uitto.backup.RestoreChoice(java.util.Map, java.util.OptionalInt, boolean): CONSTRUCTOR_REMOVED",
                         "org.uitto.log.Configuration(java.util.SortedSet, java.util.SortedSet, java.util.SortedSet, java.util.SortedMap): CONSTRUCTOR_REMOVED",

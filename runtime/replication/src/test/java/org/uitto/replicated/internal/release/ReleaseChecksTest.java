@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.StoredValue;
 import org.uitto.log.Configuration;
@@ -32,6 +33,7 @@ import org.uitto.log.GroupId;
 import org.uitto.log.LogPosition;
 import org.uitto.log.Member;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.internal.Statuses;
 import org.uitto.replicated.internal.codec.CheckBudget;
@@ -44,7 +46,9 @@ import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.machine.StoredValues;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.Participant;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.ReleaseMessage;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.ReleaseReport;
+import org.uitto.replicated.internal.protocol.StateComparisonMessage.UseReply;
 import org.uitto.replicated.internal.protocol.StateOffer;
 import org.uitto.replicated.internal.session.Sessions;
 import org.uitto.role.GroupStatus.Role;
@@ -62,6 +66,8 @@ class ReleaseChecksTest {
     private static final NodeId LEARNER = new NodeId("learner");
     private static final Configuration MEMBERS =
             Configuration.of(List.of(A, B)).withLearners(Map.of(LEARNER, Member.at("127.0.0.1:1")));
+
+    record Paid(long fee) implements KryoSerializable {}
 
     private record Stash(List<StoredValue> commands, Rows rows) implements StoredValues {
         @Override
@@ -122,6 +128,19 @@ class ReleaseChecksTest {
     }
 
     @Test
+    void aLeaderHandsOverInsteadOfLoggingWhatAVoterCannotRead() {
+        checks.setup.version().advanceTo(ProtocolVersion.NINTH);
+        Participant older = new Participant(B, "b");
+        receive(new ReleaseReport(older, RELEASE + 1, 0, StateOffer.NONE, false));
+        assertFalse(checks.writeGate().admits(List.of(new Paid(1)), () -> () -> requests.add("log")));
+        checks.onRaftStatus(Statuses.of(Role.LEADER, MEMBERS, LogPosition.ZERO));
+
+        receive(new UseReply(older, RELEASE + 1, 1, "It lacks the field fee.", 0, false));
+
+        assertEquals(List.of("transferLeadership b"), requests);
+    }
+
+    @Test
     void onlyTheFirstCheckOfTheStashCountsAsStarting() throws KryoSerializationException {
         StoredValue command = StoredValue.of(KryoCodec.get(KIT.system()).rest("command"));
         state = new Stash(Collections.nCopies(2_000, command), Rows.EMPTY);
@@ -154,12 +173,16 @@ class ReleaseChecksTest {
     }
 
     private void offerState(NodeId peer, long rank) {
-        checks.onMessage(new ReleaseReport(
+        receive(new ReleaseReport(
                 new Participant(peer, peer.value()),
                 RELEASE,
                 rank,
                 new StateOffer(StateOffer.Kind.ORDINARY, 0),
                 false));
+    }
+
+    private void receive(ReleaseMessage message) {
+        checks.onMessage(message);
         while (self.hasMessages()) {
             run(self.receiveMessage());
         }
@@ -174,6 +197,7 @@ class ReleaseChecksTest {
     private ReleaseChecks<Object> createChecks() {
         ActorContext<ReplicaInput> actor = stub(ActorContext.class, (name, arguments) -> switch (name) {
             case "getSystem" -> KIT.system();
+            case "getLog" -> KIT.system().log();
             case "getSelf" -> self.getRef();
             case "scheduleOnce" -> {
                 timers.add((ReplicaInput) arguments[2]);

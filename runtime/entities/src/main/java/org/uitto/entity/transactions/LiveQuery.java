@@ -57,7 +57,7 @@ final class LiveQuery {
     long queuedAtNanos;
     boolean isSlow;
 
-    /** How long its last run has taken. */
+    /** The duration of its last run. */
     long runNanos;
 
     boolean needsReplica;

@@ -39,7 +39,7 @@ final class WatchRun {
     /** Completed on the replica's thread. A cancellation ends the procedure. */
     final CompletableFuture<TransactionOutcome> outcome = new CompletableFuture<>();
 
-    /** How long the procedure has run. */
+    /** The time for which the procedure has run. */
     long nanos;
 
     boolean usesTime;

@@ -20,7 +20,7 @@ public final class WatchSessions {
 
     private static final int MAX_SILENT_TICKS = 6;
 
-    /** What a run has read of one type, and from which state. */
+    /** The reads of one run in one type, and the state that it has read. */
     public record Dependency(ReadSet reads, ReadSets.Cursor cursor) {}
 
     private final ReplicaLocals replica;

@@ -19,10 +19,10 @@ public final class LiveQueryCounters {
     public record OfProcedure(
             LongAdder queries, LongAdder subscribers, LongAdder runs, LongAdder unchangedRuns, LongAdder nanos) {}
 
-    /** How long the first query in the queue had waited for its read, at the last check. */
+    /** The time for which the first query in the queue had waited for its read, at the last check. */
     public final AtomicLong queueAgeNanos = new AtomicLong();
 
-    /** How often queries were read again, because their session had ended or had lost a notice. */
+    /** The number of times that queries were read again, because their session had ended or had lost a notice. */
     public final LongAdder lostSessions = new LongAdder();
 
     private final Map<String, OfProcedure> byProcedure = new ConcurrentHashMap<>();

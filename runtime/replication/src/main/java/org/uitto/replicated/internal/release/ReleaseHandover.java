@@ -12,7 +12,7 @@ import org.uitto.role.GroupStatus;
 final class ReleaseHandover {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-    /** How long the requests of a new leader wait for the rank of a voter that does not reply. */
+    /** The time for which the requests of a new leader wait for the rank of a voter that does not reply. */
     private static final Duration MAX_HOLD = Duration.ofSeconds(1);
 
     private final ReleaseChecks<?> checks;

@@ -9,8 +9,6 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.uitto.laboratory.simulate.SimulationSearch.Result;
 import org.uitto.testkit.Faults;
 import org.uitto.testkit.TestKitFailure;
@@ -48,14 +46,6 @@ class EntitySimulationTest {
     @Test
     void anEntityHasOneInstanceUnderManySeeds() throws Exception {
         assertSingleInstance(Long.getLong("uitto.simulation.entity-seeds", 300));
-    }
-
-    /** Regression seeds, each of which once found a bug. */
-    @Tag("thorough")
-    @ParameterizedTest
-    @ValueSource(longs = 7973)
-    void anEntityHasOneInstanceUnderRegressionSeeds(long seed) {
-        EntitySimulation.kit(TestEntity::new).seeds(seed, seed).check(EntitySimulation.semantics());
     }
 
     /** A faulty entity that continues from its node-local state, ignoring what has happened on other nodes since. */

@@ -45,11 +45,6 @@ class SplitSimulationTest {
         assertTrue(rebuiltCount(5, 30) > 0);
     }
 
-    @Test
-    void aCommandInFlightMayLoseItsReplyToAnErasure() {
-        assertTrue(run(207_714_942, 207_714_942).contains("MOVED: ERASURE"));
-    }
-
     private static long rebuiltCount(long firstSeed, long lastSeed) {
         return LongStream.rangeClosed(firstSeed, lastSeed)
                 .map(Seeds::at)

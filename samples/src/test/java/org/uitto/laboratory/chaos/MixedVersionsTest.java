@@ -49,6 +49,16 @@ class MixedVersionsTest {
     @Tag("thorough")
     @Tag("acceptance")
     @Test
+    void theLastReleaseIsUpdatedNodeByNodeUnderLoad() throws Exception {
+        run(mix -> {
+            mix.updateAndUpgrade();
+            mix.cluster.load.stop();
+            assertTrue(mix.cluster.check() > 0);
+        });
+    }
+
+    @Tag("long")
+    @Test
     void theLastReleaseGoesForwardBackAndForwardUnderLoad() throws Exception {
         run(mix -> {
             for (String classPath : List.of(LocalCluster.OWN_CLASS_PATH, mix.jar)) {

@@ -223,7 +223,7 @@ tests:
         alertname: UittoMessagesDelayed
         exp_alerts:
           - exp_labels: { severity: warning, cluster: one, node: a }
-            exp_annotations: { summary: A durable message on node a has been pending for more than 5 minutes. }
+            exp_annotations: { summary: A durable message or a due call on node a has been pending for more than 5 minutes. }
       - eval_time: 2m
         alertname: UittoMessageGap
         exp_alerts:

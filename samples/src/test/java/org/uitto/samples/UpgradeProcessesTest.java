@@ -152,7 +152,7 @@ class UpgradeProcessesTest {
 
             runFrom(cluster, "c", released);
             awaitExit(cluster, "c");
-            assertTrue(cluster.lastOutput().contains("update this node"), cluster.lastOutput());
+            assertTrue(cluster.lastOutput().contains("Update Uitto on this node"), cluster.lastOutput());
             runUntil(cluster, run -> run.out().strip().equals("15"), "counter", "add", "5");
 
             cluster.runFrom("c", LocalCluster.OWN_CLASS_PATH);

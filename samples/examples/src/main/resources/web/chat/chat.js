@@ -17,6 +17,7 @@ let room = sessionStorage.getItem('uitto-chat-room') ?? 'lobby';
 let node = '';
 let leadership = null;
 let ready = false;
+let hasRooms = false;
 let noticeUntil = 0;
 
 // Joining
@@ -82,8 +83,9 @@ const handlers = {
   rooms(message) {
     for (const known of message.rooms) {
       rooms.set(known.id, known);
-      read[known.id] ??= known.last;
+      read[known.id] ??= hasRooms ? 0 : known.last; // A new room may first appear with its messages.
     }
+    hasRooms = true;
     showRooms();
   },
   leader(message) {

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -28,15 +29,21 @@ public final class DeadlockDetector {
 
     private final ActorSystem system;
     private final String group;
+    private final Predicate<String> isPart;
     private final BooleanSupplier isLeader;
 
     /** The callbacks that fail the running handler's asks; null if it has sent none. Replaced only on the replica's thread. */
     private volatile @Nullable Queue<Consumer<ReplicationException>> asks;
 
-    /** @param isLeader called on the replica's thread */
-    public DeadlockDetector(ActorSystem system, String group, BooleanSupplier isLeader) {
+    /**
+     * Creates the detector of a replica, which calls both functions on the replica's thread.
+     *
+     * @param isPart whether the replica runs the group of this name as a part of its shared log
+     */
+    public DeadlockDetector(ActorSystem system, String group, Predicate<String> isPart, BooleanSupplier isLeader) {
         this.system = system;
         this.group = group;
+        this.isPart = isPart;
         this.isLeader = isLeader;
     }
 
@@ -70,7 +77,7 @@ public final class DeadlockDetector {
         DeadlockDetector running = RUNNING.get();
         if (running != null
                 && system.equals(running.system)
-                && group.equals(running.group)
+                && (group.equals(running.group) || running.isPart.test(group))
                 && running.isLeader.getAsBoolean()
                 && ReplyTargets.isFromLocalAsk(command)) {
             running.add(failure.get());

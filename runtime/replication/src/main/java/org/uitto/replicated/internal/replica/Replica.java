@@ -108,6 +108,7 @@ public abstract sealed class Replica<Command, Event, State> extends AbstractBeha
         DeadlockDetector deadlocks = new DeadlockDetector(
                 getContext().getSystem().classicSystem(),
                 replica.setup.consistencyCheck().group().value(),
+                replica.applied::runsPart,
                 () -> replica.leader.node().equals(Optional.of(replica.setup.self())));
         Platform platform = Platform.of(getContext().getSystem());
         LongAdder busyNanos = BusyTimes.of(getContext().getSystem())

@@ -198,6 +198,11 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
         return parts == null ? List.of() : parts.statuses(state);
     }
 
+    public boolean runsPart(String part) {
+        Parts<State> parts = parts();
+        return parts != null && parts.isRunning(part);
+    }
+
     @Override
     public Map<String, @Nullable Object> partStates() {
         Parts<State> parts = parts();

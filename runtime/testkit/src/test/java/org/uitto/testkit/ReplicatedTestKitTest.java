@@ -84,7 +84,7 @@ class ReplicatedTestKitTest {
     void detectsDivergenceWithoutHandlerChecks() {
         TestKitFailure failure = assertThrows(
                 TestKitFailure.class,
-                () -> kit(Tallies.LooksAtTheClock::new)
+                () -> kit(Tallies.RemembersTheClock::new)
                         .withoutExamination()
                         .seeds(1, 10)
                         .check(Models.sequential()));

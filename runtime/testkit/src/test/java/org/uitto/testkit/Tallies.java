@@ -74,6 +74,16 @@ class Tallies extends ReplicatedBehavior<Tallies.Command, Tallies.Noted, Tallies
         }
     }
 
+    /** Its event handler uses the time of its creation, which a leader cannot notice by applying an event twice. */
+    static final class RemembersTheClock extends Tallies {
+        private final long createdAt = System.nanoTime();
+
+        @Override
+        protected EventHandler<Notes, Noted> eventHandler() {
+            return (state, event) -> state.with(event.number() + createdAt % 1_000_003);
+        }
+    }
+
     /** Its event handler reads a coarse clock. */
     static final class ReadsACoarseClock extends Tallies {
         @Override

@@ -286,6 +286,10 @@
         <version>3.2.0</version>
         <executions>
           <execution>
+            <id>api-sources</id>
+            <phase>none</phase> <!-- The samples have no API. -->
+          </execution>
+          <execution>
             <id>data-directories</id>
             <phase>package</phase>
             <goals>

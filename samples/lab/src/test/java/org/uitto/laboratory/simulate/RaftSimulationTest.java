@@ -129,7 +129,7 @@ class RaftSimulationTest {
      * Figure 8 of the paper needs a specific sequence of leader changes; the seed's other random choices are
      * irrelevant.
      */
-    @Tag("thorough")
+    @Tag("long")
     @Test
     void shrinksAFailureToAShortReplayableSequence() {
         KnownRaftBug injectedBug = KnownRaftBug.OLDER_TERM_COMMITTED_BY_COUNTING;

@@ -22,6 +22,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.EntityTypeKey;
@@ -123,8 +124,8 @@ final class ConflictCheck {
     /** A record that has failed is different, and so is one whose id its type refuses. */
     private CompletionStage<Compared> compare(String table, String id, int hash, String cells) {
         return Requests.orRejection(
-                sharding.entityRefFor(RecordBehavior.typeKey(table), id)
-                        .<Match>ask(replyTo -> new RecordLoad.Compare<>(hash, cells, replyTo), TIMEOUT)
+                CompletionStageConverter.direct(sharding.entityRefFor(RecordBehavior.typeKey(table), id)
+                                .<Match>ask(replyTo -> new RecordLoad.Compare<>(hash, cells, replyTo), TIMEOUT))
                         .thenApply(match -> new Compared(match, RecordLoad.TAKEN_ID)),
                 rejection -> new Compared(Match.DIFFERENT, String.valueOf(rejection.getMessage())));
     }

@@ -13,6 +13,7 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.pattern.StatusReply;
+import org.uitto.concurrent.internal.CompletionStageConverter;
 import org.uitto.concurrent.internal.StageFailures;
 import org.uitto.concurrent.internal.StageResults;
 import org.uitto.entity.ClusterSharding;
@@ -128,9 +129,9 @@ public final class RecordLoader {
         List<String> ids = batch.stream().map(Row::id).toList();
         List<String> cells = batch.stream().map(Row::cells).toList();
         return Requests.orRejection(
-                entity(ids.getFirst())
+                CompletionStageConverter.direct(entity(ids.getFirst())
                         .<RecordLoad.Findings>ask(
-                                replyTo -> new RecordLoad.Check<>(schema.hash(), ids, cells, replyTo), TIMEOUT),
+                                replyTo -> new RecordLoad.Check<>(schema.hash(), ids, cells, replyTo), TIMEOUT)),
                 rejection -> new RecordLoad.Findings(
                         Map.of(0, String.valueOf(rejection.getMessage())), List.of(), List.of(), List.of()));
     }
@@ -184,7 +185,9 @@ public final class RecordLoader {
 
     private CompletionStage<List<StatusReply<Boolean>>> separately(List<Row> batch) {
         return StageResults.all(batch.stream()
-                .map(row -> Requests.orRejection(entity(row.id()).ask(commandOf(row), TIMEOUT), StatusReply::error))
+                .map(row -> Requests.orRejection(
+                        CompletionStageConverter.direct(entity(row.id()).ask(commandOf(row), TIMEOUT)),
+                        StatusReply::error))
                 .toList());
     }
 

@@ -4,15 +4,14 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.uitto.concurrent.internal.StageFailures;
+import org.uitto.platform.Platform;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.tools.sql.SqlFailure;
 import org.uitto.tools.terminal.ProgressBar;
@@ -22,7 +21,7 @@ record Requests(ProgressBar progress) {
     static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration MAX_OUTAGE = Duration.ofMinutes(1);
-    private static final long RETRY_DELAY_MILLIS = 500;
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
     private static final int MAX_BATCHES_IN_FLIGHT = 4;
 
     /** Sends several batches at a time, and passes on their replies in order. */
@@ -63,9 +62,8 @@ record Requests(ProgressBar progress) {
                 if (!isTemporary(cause) || System.nanoTime() - endNanos > 0) {
                     throw new SqlFailure("The load has stopped: " + cause.getMessage(), e);
                 }
-                reply = CompletableFuture.supplyAsync(
-                                send, CompletableFuture.delayedExecutor(RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS))
-                        .thenCompose(Function.identity());
+                Platform.jvm().sleep(RETRY_DELAY);
+                reply = send.get();
             }
         }
     }

@@ -76,7 +76,7 @@ class CommonPoolArchitectureTest {
         assertTrue(
                 uses.isEmpty(),
                 () ->
-                        "Pass an executor, or wrap the stage with CompletionStageConverter.of(system, stage). See docs/internals/mechanisms/threads.md.\n"
+                        "Pass an executor, or wrap the stage with CompletionStageConverter.of(system, stage). See docs/internals/mechanisms/nodes.md#threads.\n"
                                 + String.join("\n", uses));
     }
 

@@ -6,7 +6,7 @@
  * incoming message wakes the selector thread, which wakes a pool thread, which wakes the selector thread again to
  * resume reading. {@link org.uitto.loop.EventLoop} polls the sockets itself and blocks only when it has no other work.
  * {@link org.uitto.loop.OffloadPolicy} moves work to pools while the loop does not keep up.
- * See docs/internals/mechanisms/threads.md for the rationale.
+ * See docs/internals/mechanisms/nodes.md#threads for the rationale.
  *
  * <p>It is enabled by configuration alone (uitto.conf): {@link org.uitto.loop.EventLoopExecutor} runs the
  * dispatchers that name it, {@code uitto.event-loop.selector} is the dispatcher for Pekko's selector, and

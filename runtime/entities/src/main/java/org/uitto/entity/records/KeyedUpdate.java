@@ -7,7 +7,7 @@ import org.uitto.entity.records.RecordCommand.Replace;
 import org.uitto.entity.records.RecordCommand.Reply;
 import org.uitto.replicated.KeyedAttempt;
 
-/** The messages of an update with an idempotency key, in protocol version 7; see {@code docs/internals/mechanisms/idempotency.md}. */
+/** The messages of an update with an idempotency key, in protocol version 7; see {@code docs/internals/mechanisms/commands.md#idempotency-keys}. */
 final class KeyedUpdate {
     private KeyedUpdate() {}
 

@@ -41,7 +41,7 @@ import org.uitto.replicated.internal.part.LiveQueryCounters;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 
 /**
- * The live queries of one process; see {@code docs/internals/mechanisms/live-queries.md}. Each is a series of
+ * The live queries of one process; see {@code docs/internals/mechanisms/queries.md#live-queries}. Each is a series of
  * reads, one at a time. Thread-safe, and runs no code of the application under its lock.
  */
 final class Watcher {

@@ -1,4 +1,4 @@
-/** Detects and replaces dead remoting connections. See docs/internals/mechanisms/connections.md. */
+/** Detects and replaces dead remoting connections. See docs/internals/mechanisms/nodes.md#dead-connections. */
 @NullMarked
 package org.uitto.reach.internal;
 

@@ -26,7 +26,7 @@ import org.uitto.replicated.internal.protocol.Rejection;
 
 /**
  * Rejects each decision of one table after which a reference would lack its parent; see {@code
- * docs/internals/mechanisms/tables.md}. Used on the replica's thread.
+ * docs/internals/mechanisms/transactions.md#tables}. Used on the replica's thread.
  */
 final class ReferenceCheck implements PartCheck {
     private final EntityTypeKey<?> type;

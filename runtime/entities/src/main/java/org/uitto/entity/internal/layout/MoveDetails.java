@@ -1,7 +1,7 @@
 package org.uitto.entity.internal.layout;
 
 /**
- * The details of a split of all slices, which changes the place of a type. See {@code docs/internals/mechanisms/moving.md}.
+ * The details of a split of all slices, which changes the place of a type. See {@code docs/internals/mechanisms/splitting.md#moving-a-type}.
  *
  * @param id distinguishes it from a move with the same number in a history that a restore has ended; never 0
  * @param log the group of the shared log that has the new group as a part; empty for a group of its own

@@ -1,4 +1,4 @@
-/** Recomputes the states of entities from their retained events, and shows both to operators. See docs/internals/mechanisms/rebuild.md. */
+/** Recomputes the states of entities from their retained events, and shows both to operators. See docs/internals/mechanisms/entities.md#rebuild. */
 @NullMarked
 package org.uitto.entity.internal.rebuild;
 

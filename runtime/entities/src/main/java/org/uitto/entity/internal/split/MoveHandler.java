@@ -40,7 +40,7 @@ import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
 import org.uitto.replicated.internal.release.ReleaseId;
 
-/** Handles the commands and the event of a move's copy in one group; see {@code docs/internals/mechanisms/moving.md}. */
+/** Handles the commands and the event of a move's copy in one group; see {@code docs/internals/mechanisms/splitting.md#moving-a-type}. */
 public final class MoveHandler {
 
     private final EntityTypeKey<?> key;

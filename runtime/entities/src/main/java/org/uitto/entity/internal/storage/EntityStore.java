@@ -18,7 +18,7 @@ import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.machine.UnreadableValues;
 import org.uitto.store.internal.rows.RowKey;
 
-/** The store of one replica of an entity group; see {@code docs/internals/mechanisms/entity-store.md}. */
+/** The store of one replica of an entity group; see {@code docs/internals/mechanisms/storage.md#disk-store}. */
 public final class EntityStore implements StateStore<EntityTable> {
 
     /** The store's view of commands, events and behaviors. */

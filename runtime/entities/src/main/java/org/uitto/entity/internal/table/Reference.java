@@ -22,7 +22,7 @@ import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
 
 /**
- * A foreign key; see {@code docs/internals/mechanisms/tables.md}. Thread-safe.
+ * A foreign key; see {@code docs/internals/mechanisms/transactions.md#tables}. Thread-safe.
  *
  * @param view the index of the children, whose keys start with the field's value
  * @param constraintName that of the constraint without keys, which both types store so that each leader knows of the reference

@@ -22,7 +22,7 @@ import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.Rejection;
 
-/** Enforces the unique constraints of one replica; see {@code docs/internals/mechanisms/unique-keys.md}. Not thread-safe. */
+/** Enforces the unique constraints of one replica; see {@code docs/internals/mechanisms/transactions.md#unique-keys}. Not thread-safe. */
 public final class UniqueKeys {
     /** The access to the states of entities. */
     public interface States {

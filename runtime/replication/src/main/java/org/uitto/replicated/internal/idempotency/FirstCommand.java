@@ -12,7 +12,7 @@ import org.uitto.replicated.internal.effect.CommandDigest;
 import org.uitto.replicated.internal.effect.KeyedCommand;
 
 /**
- * The hashes that a key keeps of its first command, to tell a repeat from a different command; see {@code docs/internals/mechanisms/idempotency.md}.
+ * The hashes that a key keeps of its first command, to tell a repeat from a different command; see {@code docs/internals/mechanisms/commands.md#idempotency-keys}.
  *
  * @param digest null if only the fingerprint is known, as in protocol version 4
  * @param stored null unless an earlier release has stored the command itself

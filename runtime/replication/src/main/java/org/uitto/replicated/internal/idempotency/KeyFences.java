@@ -9,7 +9,7 @@ import org.uitto.replicated.internal.machine.StateMachineContext;
  * Keeps a delayed write from taking effect after another call has used its idempotency key, and has perhaps been refused.
  * The leader numbers the requests with keys, and tells callers the latest number, a <em>mark</em>. It admits a write
  * only with a mark that is at least that of the key's last request. Whatever it cannot tell is not admitted. See
- * {@code docs/internals/mechanisms/idempotency.md}. For one term of a leader; not thread-safe.
+ * {@code docs/internals/mechanisms/commands.md#idempotency-keys}. For one term of a leader; not thread-safe.
  */
 public final class KeyFences {
     /** Stands for the session of a request that its session does not keep in order with the others of its key. */

@@ -13,7 +13,7 @@ import org.uitto.replicated.internal.part.Transact;
 
 /**
  * The scheduled calls of one replica of a shared log, which are the records of {@link Transact#CALLS_PART}; see
- * {@code docs/internals/mechanisms/procedures.md}. Used on the replica's thread.
+ * {@code docs/internals/mechanisms/transactions.md#procedures}. Used on the replica's thread.
  */
 public interface CallScheduler {
     /** The start of a call's id in a {@code MessageStatus}. Its name follows. */

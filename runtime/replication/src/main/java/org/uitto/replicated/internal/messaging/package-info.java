@@ -1,4 +1,4 @@
-/** Durable messages: the outbox, its relay, the inbox and its dispatcher. See docs/internals/mechanisms/durable-messages.md. */
+/** Durable messages: the outbox, its relay, the inbox and its dispatcher. See docs/internals/mechanisms/entities.md#durable-messages. */
 @NullMarked
 package org.uitto.replicated.internal.messaging;
 

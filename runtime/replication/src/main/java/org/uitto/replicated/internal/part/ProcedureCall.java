@@ -8,7 +8,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A procedure on its way to a replica of a shared log; see {@code docs/internals/mechanisms/procedures.md}. Needs
+ * A procedure on its way to a replica of a shared log; see {@code docs/internals/mechanisms/transactions.md#procedures}. Needs
  * protocol version 8.
  */
 public interface ProcedureCall {

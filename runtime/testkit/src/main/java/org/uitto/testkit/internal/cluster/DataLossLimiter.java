@@ -22,7 +22,7 @@ import org.uitto.testkit.internal.world.World;
  * Limits data loss in a run to what every group can tolerate: a majority must keep everything that it ever stored.
  *
  * <p>It also takes copies of disks at random times, to simulate an operator who later restores a stale one. Raft cannot
- * tolerate that in general (docs/internals/mechanisms/disk-loss.md): a copy from an earlier incarnation is detected
+ * tolerate that in general (docs/internals/mechanisms/consensus.md#disk-loss): a copy from an earlier incarnation is detected
  * only by a node that remembers a later one. So a disk is rolled back only while all other nodes do, and no node is
  * restarted until the rollback has been detected.
  */

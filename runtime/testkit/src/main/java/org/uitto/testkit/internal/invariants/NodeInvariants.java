@@ -252,7 +252,7 @@ public final class NodeInvariants implements NodeObserver {
 
     /**
      * Checks that a storage that replaces an admitted one is admitted only by a committed entry; see
-     * docs/internals/mechanisms/disk-loss.md.
+     * docs/internals/mechanisms/consensus.md#disk-loss.
      */
     private void checkAdmission(LogMutation mutation) {
         if (mutation instanceof StorageSaved saved && saved.value().admitted()) {

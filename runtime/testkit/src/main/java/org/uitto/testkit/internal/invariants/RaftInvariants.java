@@ -110,7 +110,7 @@ public final class RaftInvariants {
      * quorum has lost nothing or has been readmitted since. Once any node is admitted, only admitted nodes count,
      * because the others add no availability. Also, one of the initial members must remember the group, even if it has
      * left: their settings name only each other, so with empty disks they would bootstrap a second group
-     * (docs/internals/mechanisms/disk-loss.md, Limits).
+     * (docs/internals/mechanisms/consensus.md#disk-loss).
      */
     public boolean toleratesLossOf(Set<NodeId> nodes) {
         Set<NodeId> without = new HashSet<>(beforeLoss.keySet());

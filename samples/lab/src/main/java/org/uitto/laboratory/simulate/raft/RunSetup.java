@@ -56,7 +56,7 @@ public record RunSetup(
         boolean hasLongPauses = quiescing && quiescence.chance(0.4);
         long snapshotAfterBytes = random.chance(0.6) ? random.between(100, 3_000) : Long.MAX_VALUE;
         // A group that was bootstrapped on one node cannot tell a lost disk from a first start
-        // (docs/internals/mechanisms/membership-changes.md).
+        // (docs/internals/mechanisms/consensus.md#membership-changes).
         boolean changingMembers = world.random("changes of members").chance(0.4) && nodeCount > 1;
         return new RunSetup(
                 nodes,

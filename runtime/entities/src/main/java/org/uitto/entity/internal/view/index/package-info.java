@@ -1,4 +1,4 @@
-/** Maintains and scans the rows of a replica's views, on the heap and in the disk store. See {@code docs/internals/mechanisms/views.md}. */
+/** Maintains and scans the rows of a replica's views, on the heap and in the disk store. See {@code docs/internals/mechanisms/queries.md#views}. */
 @NullMarked
 package org.uitto.entity.internal.view.index;
 

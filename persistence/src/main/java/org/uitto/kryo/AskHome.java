@@ -23,6 +23,8 @@ import org.apache.pekko.annotation.InternalApi;
  * number, and then as that number.
  *
  * <p>An instance writes or reads one batch after another. Not thread-safe.
+ *
+ * <p>If the value that defines a number cannot be deserialized, those that use the number fail too.
  */
 @InternalApi
 public final class AskHome {

@@ -18,6 +18,9 @@ import org.uitto.kryo.internal.schema.RegisteredType;
  *
  * <p>All methods throw {@link KryoSerializationException}, a {@link java.io.NotSerializableException}, if serialization
  * or deserialization fails.
+ *
+ * <p>It is not bound to {@code java.lang.Record}, because that would be ambiguous with other bindings. Artery's direct
+ * buffers are copied, so that there is only one validating reader.
  */
 public final class KryoSerializer extends SerializerWithStringManifest implements ByteBufferSerializer {
     private static final String IDENTIFIER =

@@ -12,6 +12,8 @@ import org.uitto.log.NodeId;
  * Decides when a leader may serve reads that bypass the log (ReadIndex, thesis §6.4): once a quorum has replied to a
  * heartbeat round sent after the read arrived, or while it holds a lease.
  *
+ * <p>Each round goes to all followers, because asking only the fastest lowers the throughput.
+ *
  * @param node the leader's view of its node
  * @param leader the leader's state
  * @param nowNanos the leader's monotonic clock

@@ -20,6 +20,10 @@ import org.uitto.platform.Platform;
  * instants, so the copy is valid only if no split has advanced meanwhile. A group that is unavailable is
  * left out. Blocks its thread.
  *
+ * <p>A group that a split has created is copied only from a replica with a snapshot, so that it does not depend on its
+ * parent. If the first group has only a last copy that predates another group, the whole type keeps its last copies,
+ * because that layout would not name the new group.
+ *
  * @param isWhole whether the backup is of all groups, and not of named ones
  */
 record EntityTypeCopier(Platform platform, String type, boolean isWhole, Supplier<CompletionStage<Layout>> layouts) {

@@ -27,6 +27,8 @@ import org.uitto.store.internal.snapshot.SnapshotManifest;
 /**
  * Adds to a restore point the last copies of the groups that it could not copy. A full backup takes them from the previous chain, so that this can
  * expire, together with the erased data of other groups. Blocks its thread.
+ *
+ * <p>A copy is dropped once every node that may have data of the group confirms that it has none.
  */
 record LastCopyWriter(PointReader reader, ActorSystem<?> system) {
     void write(BackupWriter writer, PointPlan plan, Set<String> failed) throws IOException {

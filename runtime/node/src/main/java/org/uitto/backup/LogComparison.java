@@ -15,6 +15,10 @@ import org.uitto.replicated.internal.events.CommandDigest;
 /**
  * Checks that a replica has the log that a chain of backups has. After a rollback of all its disks, a group uses the chain's indexes and terms
  * again, so the Log Matching Property (paper §5.3) does not apply. In doubt, the logs count as different. Blocks its thread.
+ *
+ * <p>The source must have the chain's last command. If that is compacted, it needs the same snapshot, or its last kept
+ * event within the chain's indexes must be among those of the fingerprint. Two logs count as one if these commands have
+ * the same index, time and bytes, or if their checksums collide.
  */
 record LogComparison(Source source, Log log, EventHistoryCopier.Replicas history) {
     /** Limits the search for a command, because a restore appends up to millions of no-op entries. */

@@ -43,6 +43,8 @@ import org.uitto.replicated.SignalHandler;
  *
  * <p>A restore or a recovery may lose a grant whose owner still relies on it. So a new history grants no lease for one
  * timeout.
+ *
+ * <p>A lease that is never released stays in the state, at a cost of a few hundred bytes.
  */
 final class LeaseRegistry extends ReplicatedBehavior<LeaseCommand, LeaseEvent, LeaseRegistry.State>
         implements LineageAware {

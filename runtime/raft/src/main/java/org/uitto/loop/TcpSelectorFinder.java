@@ -28,6 +28,9 @@ import org.apache.pekko.pattern.Patterns;
  * <p>Pekko exposes its selector only to a channel that is being registered, so this registers a {@linkplain
  * ProbeChannel dummy channel}. The only Pekko internal that it needs is the message for that. If a Pekko version lacks
  * it, a separate thread polls the sockets.
+ *
+ * <p>Reflection would depend on four private fields. Waking the loop by an interrupt needs no selector, but the woken
+ * thread preempts the waking one, and then waits for it.
  */
 final class TcpSelectorFinder extends AbstractExtensionId<Extension> implements ExtensionIdProvider {
     static final String DISPATCHER = "uitto.event-loop.selector";

@@ -16,7 +16,11 @@ import org.uitto.entity.records.RecordCommand;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.replicated.internal.part.ProcedureCall.Interruption;
 
-/** Runs a procedure in its caller up to its first read or write, because only the types that it uses tell its log. */
+/**
+ * Runs a procedure in its caller up to its first read or write, because only the types that it uses tell its log.
+ *
+ * <p>Remembering the last log of the procedure's class would make a call depend on a log that it does not use.
+ */
 final class FirstTypeSearch implements Reads {
     /** It has no state and no stack trace. */
     @SuppressWarnings("StaticAssignmentOfThrowable")

@@ -26,6 +26,8 @@ import org.uitto.tls.internal.operator.OperatorRefusedException;
 /**
  * Drives one membership change, from the request to the leader until the new configuration is committed and no longer
  * joint, or until the timeout expires.
+ *
+ * <p>A change that was lost with its leader is not started again, because another operator may have acted meanwhile.
  */
 public final class MembershipOperation {
     private static final Duration PAUSE = Duration.ofMillis(100);

@@ -42,6 +42,9 @@ import org.uitto.tls.internal.operator.OperatorRefusedException;
  * Retires an entity type or an actor. All nodes delete its data before any group forgets it, so that an erasure never counts as complete while
  * that data has a copy of a message. Each step is idempotent.
  *
+ * <p>Before any node deletes data, all nodes append the event {@code "retired"} to each log of the type, and no replica
+ * starts from such a log. These events are deleted last, so a partly deleted type cannot start.
+ *
  * @param purges queries the progress of an erasure by its group and its id
  * @param name that of the actor, or of the first group of the type
  * @param timeout the timeout of each request

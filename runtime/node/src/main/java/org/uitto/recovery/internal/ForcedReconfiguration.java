@@ -34,6 +34,8 @@ import org.uitto.platform.Platform;
 /**
  * Computes the changes to a surviving node's data that recover its group. The group gets a new identity, which the lost
  * nodes recognize as the successor of theirs: if they ever come back, they stop. See {@link GroupIdentity#succeeds}.
+ *
+ * <p>The changes are one atomic write. The embedded journal rejects it above 512 MiB, and the data is then unchanged.
  */
 record ForcedReconfiguration(Recovered current, NodeId self, Platform platform) {
 

@@ -22,6 +22,9 @@ import org.slf4j.LoggerFactory;
  * </ul>
  *
  * <p>Silence is counted in ticks, so that a pause of this process is not attributed to the peer.
+ *
+ * <p>Probing only after traffic would miss a reply that is lost just after a probe, because Artery records its last use
+ * only to within a second, and counts probes as use.
  */
 final class PeerLiveness {
     static final Duration TICK = Duration.ofMillis(500);

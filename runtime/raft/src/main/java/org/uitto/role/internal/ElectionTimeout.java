@@ -8,6 +8,9 @@ import org.uitto.core.Transition.ElectionTimer;
 /**
  * The randomized election timeout of one replica, which restarts on each contact with the leader (paper §5.2). Owned by
  * one actor; not thread-safe.
+ *
+ * <p>Only elections that have passed the pre-vote count for the backoff, so a partitioned node does not return with a
+ * long timeout.
  */
 final class ElectionTimeout {
     private static final int MAX_DOUBLINGS = 3;

@@ -19,6 +19,9 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 /**
  * Throttles the startup of a node's groups; one instance per node. When thousands of groups recover their logs and
  * start elections at once, votes time out and no group gets a stable leader.
+ *
+ * <p>It runs on the dispatcher of remoting, because it receives a message for each leader query. Behind the actors of
+ * all groups, it would read its requests too late.
  */
 public final class StartPermitter extends AbstractBehavior<StartPermitter.Message> {
     /** The protocol of this actor. */

@@ -15,7 +15,13 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.uitto.store.internal.KeyValueStore;
 
-/** Removes obsolete values from the files of a store, by compacting the ranges that can hold them down to the last level. */
+/**
+ * Removes obsolete values from the files of a store, by compacting the ranges that can hold them down to the last
+ * level.
+ *
+ * <p>After a split, this usually rewrites a few hundred MiB at any size: level 0, the files that it overlaps, and those
+ * at the cut. That is no upper bound, because compactions can increase the overlap.
+ */
 final class RocksPurge {
     private static final Comparator<byte[]> ORDER = Arrays::compareUnsigned;
 

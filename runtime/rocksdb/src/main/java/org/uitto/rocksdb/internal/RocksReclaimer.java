@@ -17,6 +17,9 @@ import org.rocksdb.Slice;
  * Frees the space of deleted and overwritten values. RocksDB compacts only as new data arrives, and a nearly full disk rejects that. A pass
  * compares the stored and the live size of each table's key range, and compacts the ranges in which they differ. It proceeds in steps,
  * because the replaced tables stay on disk until a new checkpoint replaces the last one. Not thread-safe.
+ *
+ * <p>Counting tombstones would miss states that have shrunk, and compacting everything would need the store's size in
+ * free space.
  */
 final class RocksReclaimer {
     /** Reports the free space of the disk. */

@@ -17,6 +17,9 @@ import org.uitto.rocksdb.internal.EmptyRanges.Range;
 /**
  * One scan of a view. RocksDB steps over each deleted key until a compaction removes it, which makes the head of a queue ever slower to read.
  * So a scan that meets many records their range, and later scans seek past it.
+ *
+ * <p>Compacting whenever many keys were deleted would rewrite files that no query may read, and enlarge incremental
+ * backups.
  */
 final class RocksScan {
     static final int MAX_DELETED_KEYS = 200;

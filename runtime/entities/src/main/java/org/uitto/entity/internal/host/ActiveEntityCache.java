@@ -29,6 +29,10 @@ import org.uitto.replicated.internal.codec.NumberedEvent;
 /**
  * The active entities of a group, with their deserialized states and behaviors. Evicting one passivates it. An entity with an
  * {@link Activation} is pinned, and does not count towards the limits. Not thread-safe.
+ *
+ * <p>Caching a small entity costs the garbage collector more than it saves, because each event replaces several of its
+ * objects. Once the caches of a node are large, a newly activated one is therefore passivated early. With the disk
+ * store, that gains nothing measurable.
  */
 final class ActiveEntityCache<Command> {
     private static final Logger LOG = LoggerFactory.getLogger(ActiveEntityCache.class);

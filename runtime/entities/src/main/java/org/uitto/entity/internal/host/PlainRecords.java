@@ -22,6 +22,8 @@ import org.uitto.replicated.internal.behavior.StateClassProvider;
  * RecordBehavior} adds nothing. Its command handler then changes no value, and its event is its next state, so it needs
  * neither a runner nor an entry in the cache. Any other entity is activated, and so is a record that has failed. Not
  * thread-safe.
+ *
+ * <p>Both paths give the same entries, so the replicas of a group may take different ones.
  */
 public final class PlainRecords<Command> {
     /** Replaces the stored value for a command that only depends on its presence, which saves deserializing it. */

@@ -10,7 +10,13 @@ import org.uitto.replicated.internal.effect.KeyedCommand;
 import scala.Option;
 import scala.collection.immutable.TreeMap;
 
-/** Finds the idempotency keys of stashed commands. It reads each command once, because a full stash causes many rejections. Not thread-safe. */
+/**
+ * Finds the idempotency keys of stashed commands. It reads each command once, because a full stash causes many
+ * rejections. Not thread-safe.
+ *
+ * <p>A stashed command has passed its fence, and has no outcome yet. The rejection of its repeat is therefore reported
+ * as an unknown outcome.
+ */
 final class StashedKeys {
     /** Stands for the key of a command that this node cannot read. No real key is empty. */
     private static final String UNREADABLE = "";

@@ -28,7 +28,11 @@ import org.uitto.replicated.internal.machine.RejectionException;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.replicated.internal.protocol.Rejection;
 
-/** Serves a {@link HeldRead}. A short list is complete with the reply, and only a longer one keeps its state. */
+/**
+ * Serves a {@link HeldRead}. A short list is complete with the reply, and only a longer one keeps its state.
+ *
+ * <p>The request needs no operator's login, so it serves only records.
+ */
 public final class HeldReadHandler {
     /** The heap store writes the first page on the replica's thread. */
     private static final int FIRST_PAGE_BYTES = 128 << 10;

@@ -11,7 +11,11 @@ import org.uitto.entity.internal.view.ViewFunctions;
 import org.uitto.entity.internal.view.ViewKeys;
 import org.uitto.store.internal.KeyValueStore;
 
-/** Measures the size of a group's copy by reading all that a move would copy, and the rows of its views. Blocks. */
+/**
+ * Measures the size of a group's copy by reading all that a move would copy, and the rows of its views. Blocks.
+ *
+ * <p>A sample would miss a few large entities.
+ */
 public final class MoveSizer {
     private static final int VIEW_ROWS_PER_READ = 10_000;
 

@@ -19,6 +19,8 @@ import org.uitto.replicated.InvalidArgumentException;
  * <p>Layout: a checksum; if there are hashes, the sizes of both lists (2 bytes each) and their elements; and the position without the prefix, so
  * that even a forged cursor cannot leave that. The checksum tells the two forms apart.
  *
+ * <p>A hash in the stored key would need no lists, but would change every stored view and saved cursor.
+ *
  * @param position that of the last row, or the end of its tie
  * @param done the hashes of the tie's rows that no later page returns
  * @param due the hashes of its other rows. If there are none, {@code position} alone is the cursor

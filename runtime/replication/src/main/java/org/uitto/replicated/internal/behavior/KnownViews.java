@@ -18,6 +18,9 @@ import org.uitto.replicated.internal.copy.ViewOfPart;
 /**
  * The fields in which the states of a group hold {@linkplain ViewOfPart views} of their collections. A deserialized state no longer shows
  * them, so those that an event creates are recorded among the {@link ClassFacts}. Not thread-safe.
+ *
+ * <p>In a state that is changed in place, the search after each event enters a large collection only if its elements
+ * declare a collection that matches another one. Samples cover a view that has the same declaration as its collection.
  */
 @SuppressWarnings("ReferenceEquality") // The list of facts is identical until they change.
 final class KnownViews {

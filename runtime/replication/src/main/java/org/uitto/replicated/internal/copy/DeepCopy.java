@@ -20,6 +20,8 @@ import org.uitto.kryo.internal.FieldModel;
  *
  * <p>An object that the value refers to twice is copied twice, as serialization would: a replica that has restored a snapshot must
  * behave like one that has not. Only a transient field, which such a replica would rebuild, still refers to the same object as another.
+ *
+ * <p>Copying by reflection is several times cheaper than a round trip through a serializer.
  */
 @SuppressWarnings("ReferenceEquality") // A part that was not copied is the identical object.
 public final class DeepCopy {

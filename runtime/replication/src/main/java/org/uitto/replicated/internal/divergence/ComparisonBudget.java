@@ -7,6 +7,8 @@ import java.util.function.LongSupplier;
 /**
  * Limits the CPU time that all replicas of one node spend on comparing their states to a small share of one core,
  * regardless of their number and size. Thread-safe.
+ *
+ * <p>It is separate from the budget of other checks, because a restarted replica waits for its comparison.
  */
 public final class ComparisonBudget {
     private static final Duration MAX_IDLE_DELAY = Duration.ofMillis(500);

@@ -20,6 +20,9 @@ import org.uitto.replicated.internal.events.EntityEventFile.StoredCommand;
 /**
  * A range of a group's event pages, indexed by entity in an {@link EntityEventFile}. The page of an entity also has the events that belong to
  * no entity, such as the cut of a split. Blocks; not thread-safe.
+ *
+ * <p>The file has copies of the events, because a pointer into the journal would cost the read of a whole page for
+ * each. As a cache, it needs no fsync, recovery or backup.
  */
 final class EntityEventCache {
     private static final Logger LOG = LoggerFactory.getLogger(EntityEventCache.class);

@@ -14,6 +14,8 @@ import org.uitto.replicated.internal.part.MoveBoundaries;
 /**
  * Builds pages from the metadata of snapshots instead of the log: for ranges without events, and for the copies and cuts of moves and splits. A
  * reader that has missed no event thus continues, even if no replica has those entries. Not thread-safe.
+ *
+ * <p>Backups and the check of a membership change get no such pages, because only the latest ranges are kept.
  */
 final class InferredPages {
     private final EventlessRanges eventless;

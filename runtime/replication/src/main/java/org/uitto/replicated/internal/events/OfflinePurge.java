@@ -17,6 +17,8 @@ import org.uitto.replicated.internal.part.InPart;
 /**
  * Removes erased events from the pages of a group that does not run, without the application's classes. Pass all pages to {@link #findErasures}, and
  * then to {@link #apply}. Not thread-safe.
+ *
+ * <p>It needs the event of the erasure. A section is therefore full if its source no longer keeps that event.
  */
 public final class OfflinePurge {
     private final ValueCodec codec;

@@ -14,6 +14,10 @@ import org.uitto.replicated.internal.effect.KeyedCommand;
 /**
  * The hashes that a key keeps of its first command, to tell a repeat from a different command; see {@code docs/internals/mechanisms/commands.md#idempotency-keys}.
  *
+ * <p>Two supplied fingerprints decide alone. If only one command has one, equal hashes of the values mean a repeat, and
+ * otherwise the outcome is unknown. Without fingerprints, different hashes of the values refuse the command, and equal
+ * ones mean a repeat unless the command is ambiguous.
+ *
  * @param digest null if only the fingerprint is known, as in protocol version 4
  * @param stored null unless an earlier release has stored the command itself
  */

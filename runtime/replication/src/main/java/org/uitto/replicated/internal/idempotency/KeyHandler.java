@@ -34,7 +34,12 @@ import org.uitto.replicated.internal.protocol.StandIns;
 import org.uitto.store.internal.rows.RowKey;
 import org.uitto.store.internal.rows.Rows;
 
-/** Recognizes repeats, and records the outcomes of first commands, for one term of a leader. Not thread-safe. */
+/**
+ * Recognizes repeats, and records the outcomes of first commands, for one term of a leader. Not thread-safe.
+ *
+ * <p>The row of a key does not count towards {@code uitto.pieces.max-bytes}, so its entry can be twice that large, plus
+ * the links of a transaction.
+ */
 final class KeyHandler {
     private static final int MAX_AWAITED_REPLIES = 10_000;
 

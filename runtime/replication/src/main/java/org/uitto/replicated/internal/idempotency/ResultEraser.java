@@ -22,6 +22,9 @@ import org.uitto.store.internal.rows.Rows;
 /**
  * Drops the stored results of the transactions that have used an entity, before the erasure of that entity; see
  * {@code docs/internals/mechanisms/erasure.md}. For one term of a shared log's leader; not thread-safe.
+ *
+ * <p>Its last entry counts as an erasure in the part of the keys, and marks that whole disk store for the purge,
+ * because the files may have results whose links have expired.
  */
 public final class ResultEraser {
     /** An erasure that has not followed its drop by then was given up. */

@@ -11,6 +11,8 @@ import org.uitto.platform.Heap;
  * collector reclaimed in its last cycle, or comes close to the end of the heap. An estimate alone never rejects a write.
  *
  * <p>The getters may be called by any thread; the other methods by one thread at a time.
+ *
+ * <p>G1's usage thresholds would not do, because it updates them too late.
  */
 final class HeapLimit {
     /** Beyond this share of a fixed old generation, nearly every collection is a full one. */

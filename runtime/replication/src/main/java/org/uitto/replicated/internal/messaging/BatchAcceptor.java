@@ -9,7 +9,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.uitto.store.internal.rows.RowKey;
 
-/** Adds the messages of a batch to the inbox, without duplicates, and detects that either side has lost log entries. */
+/**
+ * Adds the messages of a batch to the inbox, without duplicates, and detects that either side has lost log entries.
+ *
+ * <p>For each history of the sender, a batch has the highest number that was acknowledged: a lower mark shows that the
+ * receiver has lost messages. For a history that has ended, it also has the last number: a higher mark shows that the
+ * sender has lost the entries that sent them.
+ */
 final class BatchAcceptor {
     private static final Logger LOG = LoggerFactory.getLogger(BatchAcceptor.class);
 

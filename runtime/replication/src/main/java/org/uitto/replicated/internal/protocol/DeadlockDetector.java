@@ -17,6 +17,9 @@ import org.uitto.replicated.ReplicationException;
 /**
  * Fails an ask that a leader's handler has sent to its own group, if that handler then stays parked for a second. The group handles
  * nothing until the handler returns, so no reply can come. The JDK does not tell which future a thread waits for, so any future, latch or lock counts.
+ *
+ * <p>A future that refuses to block would be simpler, but would miss Pekko's {@code AskPattern} and Scala's
+ * {@code Await}.
  */
 public final class DeadlockDetector {
     private static final long CHECK_INTERVAL_MILLIS = 50;

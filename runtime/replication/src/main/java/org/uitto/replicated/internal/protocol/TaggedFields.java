@@ -17,6 +17,8 @@ import org.uitto.kryo.KryoLimits;
  * added without a new version if it is safe to ignore. A tag may repeat, and never gets another meaning. Not thread-safe.
  *
  * <p>Layout: the count, and for each field its tag, its length and its bytes. Numbers are varints, and text is UTF-8.
+ *
+ * <p>Replies of public types have no such fields, because an application may embed them in its own objects.
  */
 public final class TaggedFields {
     private record Field(int tag, ByteString value) {}

@@ -34,6 +34,8 @@ import scala.Option;
  * no reply or are {@link AlwaysAdmitted}.
  *
  * <p>Messages from replicas have priority over all commands, because they free capacity for them.
+ *
+ * <p>Pekko's bounded mailbox would instead block the sender or drop replies.
  */
 public final class ProxyMailbox implements MailboxType, ProducesMessageQueue<MessageQueue> {
     /** The prefix of a proxy's actor name. The group name follows. */

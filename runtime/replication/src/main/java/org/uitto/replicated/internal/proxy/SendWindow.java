@@ -10,6 +10,9 @@ import java.util.function.LongSupplier;
  * Makes the proxies of one actor system take turns with their command batches; see {@link BatchThrottle} for which
  * batches wait. The window is a fixed share of all batches, so a batch waits for a few round trips at most.
  * Thread-safe.
+ *
+ * <p>A fixed window would limit the throughput on slow networks, and one batch per proxy would cost a single group its
+ * pipelining.
  */
 final class SendWindow {
     /** The longest time for which a batch waits for a permit, or keeps others waiting. */

@@ -15,6 +15,9 @@ import org.uitto.replicated.internal.session.CommandOrigin;
 /**
  * Applies {@link KeyFences} to the commands of sessions. A command is checked before it leaves its session, so that the later ones
  * wait for its retry. From then on, its entity's mailbox keeps it in order with the others of its key. Not thread-safe.
+ *
+ * <p>A fence does not apply to the session that has raised it, and is removed when its key gets an outcome. So only a
+ * repeat from another process takes a second round trip.
  */
 final class CommandFences {
     private record Key(String entityId, String key) {}

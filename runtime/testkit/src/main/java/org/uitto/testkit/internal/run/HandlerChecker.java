@@ -25,6 +25,9 @@ import org.uitto.testkit.internal.support.ValueFormatter;
 /**
  * Checks every call of a behavior's handlers in one run. Handlers must not mutate the state that they are given, give
  * different results for the same event, or have side effects before their events are committed.
+ *
+ * <p>It misses a message to an actor that is already runnable, and reports equivalent states as different if neither
+ * {@code equals} nor their bytes agree.
  */
 final class HandlerChecker<Command, Event, State>
         implements InterceptedBehavior.EventInterceptor<Command, Event, State> {

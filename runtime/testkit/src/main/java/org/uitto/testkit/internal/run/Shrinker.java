@@ -11,6 +11,9 @@ import org.uitto.testkit.internal.cluster.RunPlan;
 /**
  * Shrinks a failing plan for as long as it fails in the same way: healthy conditions, fewer clients, fewer faults,
  * fewer commands. The number of runs is bounded; the result is the smallest plan found.
+ *
+ * <p>A smaller plan changes the scheduling, so each is tried with several schedules. Shrinking the random numbers would
+ * not suit a run whose choices depend on earlier results.
  */
 public final class Shrinker<R> {
     private static final int MAX_RUNS = 250;

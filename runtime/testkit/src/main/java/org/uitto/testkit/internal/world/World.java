@@ -24,6 +24,9 @@ import org.uitto.testkit.internal.support.SimulatedCorruption;
  *
  * <p>An exception that an actor or task does not handle ends the run with a {@link SimulationFailure}, even if Pekko's
  * supervision would have continued, unless it is {@linkplain #expect expected}.
+ *
+ * <p>Each seed gets a new actor system, so that no names or extensions leak between runs. A callback on a future runs
+ * even if its node is paused or dead.
  */
 public final class World {
     private final long seed;

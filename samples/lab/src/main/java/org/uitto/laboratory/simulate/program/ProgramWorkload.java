@@ -51,7 +51,14 @@ import org.uitto.testkit.internal.cluster.DetectedBug;
 import org.uitto.testkit.internal.cluster.SimulatedProcess;
 import org.uitto.testkit.internal.world.World;
 
-/** Runs a generated {@link Program}, in the cluster and in the unit test kits, and compares the results with the {@link ReferenceModel}. */
+/**
+ * Runs a generated {@link Program}, in the cluster and in the unit test kits, and compares the results with the {@link
+ * ReferenceModel}.
+ *
+ * <p>The order of each entity's commands comes from the event stream, because a search for a linearization would have
+ * to guess when timers, messages and stashed commands were handled. The check uses only what an application can
+ * observe, so it does not change with the layers that it tests.
+ */
 public final class ProgramWorkload implements Workload {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     /** Bounds the cost of an action that lasts long. */

@@ -10,7 +10,12 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Loads {@link VersionedState} and a procedure for one release. Two versions of a part swap their names, which have equal lengths, so that the class files stay valid. */
+/**
+ * Loads {@link VersionedState} and a procedure for one release. Two versions of a part swap their names, which have
+ * equal lengths, so that the class files stay valid.
+ *
+ * <p>Compiling each release during the run would need a JDK, and take longer than the run.
+ */
 final class ReleaseClassLoader extends ClassLoader {
     private static final String PREFIX = VersionedState.class.getPackageName() + ".Versioned";
     private static final Pattern PART = Pattern.compile("(Items|Count|Sum|Alarm|Last|Guard|Pair|Level)([0-9])");

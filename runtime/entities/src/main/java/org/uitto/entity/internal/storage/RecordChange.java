@@ -29,6 +29,10 @@ public final class RecordChange {
     @Nullable
     public RecordChange previous;
 
+    /** The rows of the views after this change, if the reader has already computed them for a query; otherwise null. */
+    @Nullable
+    public Object viewRows;
+
     /** Creates the start of a chain. */
     public RecordChange(Reader reader) {
         this.reader = reader;
@@ -49,5 +53,6 @@ public final class RecordChange {
         previous = null;
         record = null;
         replaced = null;
+        viewRows = null;
     }
 }

@@ -16,7 +16,6 @@ import org.uitto.entity.internal.view.EntityRows;
 import org.uitto.entity.internal.view.ViewKeys;
 import org.uitto.kryo.StoredValue;
 import org.uitto.store.internal.StoreView;
-import scala.Tuple2;
 
 /**
  * The rows of views that a replica has at one moment: those on the heap, merged with those in its store.
@@ -55,7 +54,7 @@ record RowSource(
 
     /** Passes the rows with keys in {@code [from, until)} to the visitor, while it returns true. Blocks if there is a store. */
     void visit(byte[] from, byte[] until, boolean isDescending, boolean needsValues, Predicate<Found> visitor) {
-        Merge merge = new Merge(recent.range(from, until, isDescending), isDescending, visitor);
+        Merge merge = new Merge(recent.byKey().range(from, until, isDescending), isDescending, visitor);
         if (stored != null && Arrays.compareUnsigned(from, until) < 0) {
             BiPredicate<byte[], byte[]> each =
                     (rowKey, value) -> merge.visitRecentUpTo(rowKey) && merge.visit(ofStore(rowKey, value));
@@ -109,13 +108,13 @@ record RowSource(
     }
 
     private final class Merge {
-        private final Iterator<Tuple2<byte[], ViewRows.Value>> rest;
+        private final Iterator<RowTree.Row> rest;
         private final int direction;
         private final Predicate<Found> visitor;
-        private @Nullable Tuple2<byte[], ViewRows.Value> next;
+        private RowTree.@Nullable Row next;
         private boolean continues = true;
 
-        Merge(Iterator<Tuple2<byte[], ViewRows.Value>> rest, boolean isDescending, Predicate<Found> visitor) {
+        Merge(Iterator<RowTree.Row> rest, boolean isDescending, Predicate<Found> visitor) {
             this.rest = rest;
             this.direction = isDescending ? -1 : 1;
             this.visitor = visitor;
@@ -128,10 +127,9 @@ record RowSource(
         }
 
         boolean visitRecentUpTo(byte[] end) {
-            while (continues && next != null && Arrays.compareUnsigned(next._1(), end) * direction <= 0) {
-                ViewRows.Value value = next._2();
-                visit(new Found(
-                        positionOf(next._1()), slices.contains(value.slice()), () -> StoredValue.of(value.bytes())));
+            while (continues && next != null && Arrays.compareUnsigned(next.key(), end) * direction <= 0) {
+                RowTree.Row row = next;
+                visit(new Found(positionOf(row.key()), slices.contains(row.slice()), () -> StoredValue.of(row.value())));
                 next = continues && rest.hasNext() ? rest.next() : null;
             }
             return continues;

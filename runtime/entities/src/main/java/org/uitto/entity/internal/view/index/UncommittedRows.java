@@ -10,7 +10,8 @@ import org.uitto.entity.internal.view.ViewKeys;
 /**
  * The rows on the heap after the uncommitted changes of a leader, for the queries of procedures. The rows are a
  * persistent tree, so the committed ones stay unchanged. The last result is kept until its changes are committed, and
- * each query adds only the later ones. Belongs to the replica's thread, unless a method says otherwise.
+ * each query adds only the later ones. With the heap store, each result is also left on its {@link RecordChange}, so
+ * that the commit need not insert those rows again. Belongs to the replica's thread, unless a method says otherwise.
  */
 @SuppressWarnings("ReferenceEquality") // A link stands for one version of the state.
 final class UncommittedRows {
@@ -30,6 +31,8 @@ final class UncommittedRows {
     ViewRows after(RecordChange change) {
         if (change.previous == null) {
             return index.committedRows().get();
+        } else if (change == last) {
+            return rows;
         }
         RecordChange start = change;
         while (start != last && start.previous != null) {
@@ -39,17 +42,25 @@ final class UncommittedRows {
             forget();
             rows = index.committedRows().get();
         }
+        ViewRows.Editor editor = new ViewRows.Editor(rows, index.store != null);
         Set<String> seen = new HashSet<>();
         for (RecordChange link = change; link != start && link != null; link = link.previous) {
             if (seen.add(link.entityId)) {
-                add(link);
+                add(link, editor);
             }
         }
         last = change;
+        rows = editor.result();
+        // The commit must count failure rows, and omit the entities of other slices.
+        if (index.store == null
+                && !mayHaveFailures
+                && index.committed().rangeOrAll().isWhole()) {
+            change.viewRows = rows;
+        }
         return rows;
     }
 
-    private void add(RecordChange change) {
+    private void add(RecordChange change, ViewRows.Editor editor) {
         String id = change.entityId;
         EntityRows own = change.record == null ? EntityRows.NONE : change.record.viewRows(id, index.functions);
         for (byte[] key : own.keys()) {
@@ -57,7 +68,7 @@ final class UncommittedRows {
                 mayHaveFailures = true;
             }
         }
-        rows = rows.with(index.key.sliceOf(id), id, own, index.store != null);
+        editor.put(index.key.sliceOf(id), id, own);
     }
 
     /** Keeps the rows only while they are ahead of the committed ones, whose last change is {@code committed}. */
@@ -73,6 +84,9 @@ final class UncommittedRows {
 
     /** Called when the committed rows have changed without a change of the state. */
     void forget() {
+        for (RecordChange link = last; link != null; link = link.previous) {
+            link.viewRows = null;
+        }
         last = null;
         rows = ViewRows.EMPTY;
         mayHaveFailures = false;

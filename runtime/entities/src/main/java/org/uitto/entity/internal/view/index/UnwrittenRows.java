@@ -50,11 +50,12 @@ final class UnwrittenRows {
 
         @Override
         public synchronized ViewRows get() {
-            ViewRows rows = base.get();
-            for (Map.Entry<String, EntityRows> change : changes.entrySet()) {
-                rows = rows.with(key.sliceOf(change.getKey()), change.getKey(), change.getValue(), true);
+            if (changes.isEmpty()) {
+                return base.get();
             }
-            ViewRows result = rows;
+            ViewRows.Editor editor = new ViewRows.Editor(base.get(), true);
+            changes.forEach((id, rows) -> editor.put(key.sliceOf(id), id, rows));
+            ViewRows result = editor.result();
             base = () -> result;
             changes = Map.of();
             return result;

@@ -2,12 +2,13 @@ package org.uitto.entity.internal.view.index;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -137,6 +138,9 @@ public final class ViewIndex implements ReadSetOwner {
         boolean isCut = !table.rangeOrAll().equals(committed.rangeOrAll());
         committed = table;
         readSets.onChanges(table, functions);
+        if (isCut) {
+            uncommitted.forget();
+        }
         consumeChanges(isCut);
         uncommitted.onCommitted(Objects.requireNonNull(table.lastChange()));
         if (builder == null) {
@@ -167,21 +171,36 @@ public final class ViewIndex implements ReadSetOwner {
         haveRowsChanged = false;
     }
 
-    /** A new leader derives its state from the log again, so its changes may include earlier ones of entities that have moved since. */
     private void consumeChanges(boolean isCut) {
-        Set<String> seen = new HashSet<>();
         RecordChange change = Objects.requireNonNull(committed.lastChange());
+        if (change.previous != null && builder == null) {
+            inherited = null; // These rows lack the changes.
+        } else if (change.previous != null) {
+            putChanges(change, isCut);
+        }
         for (RecordChange previous = change.previous; previous != null; previous = change.previous) {
-            if (builder == null) {
-                inherited = null; // These rows lack the change.
-            } else if (seen.add(change.entityId)
-                    && (isCut || committed.rangeOrAll().contains(key.sliceOf(change.entityId)))
-                    && !isLeftToBuilder(change.entityId)) {
-                putChange(change.entityId, change.record);
-            }
             change.consume();
             change = previous;
         }
+    }
+
+    /** A new leader derives its state from the log again, so its changes may include earlier ones of entities that have moved since. */
+    private void putChanges(RecordChange last, boolean isCut) {
+        Map<String, RecordChange> latest = new LinkedHashMap<>();
+        RecordChange change = last;
+        for (; change.previous != null && change.viewRows == null; change = change.previous) {
+            latest.putIfAbsent(change.entityId, change);
+        }
+        ViewRows.Editor editor = new ViewRows.Editor(change.viewRows instanceof ViewRows known ? known : rows, false);
+        List<EntityRows> added = new ArrayList<>(latest.size());
+        latest.forEach((id, each) -> {
+            if ((isCut || committed.rangeOrAll().contains(key.sliceOf(id))) && !isLeftToBuilder(id)) {
+                added.add(put(id, each.record, editor));
+            }
+        });
+        rows = editor.result();
+        added.forEach(this::countFailures);
+        haveRowsChanged = true;
     }
 
     /** Returns whether the builder of the heap store has yet to start the slice of an entity. */
@@ -211,16 +230,27 @@ public final class ViewIndex implements ReadSetOwner {
     /** Replaces the rows of an entity by those of its committed record, and returns their number. */
     int put(String entityId, @Nullable EntityRecord record) {
         uncommitted.forget();
-        return putChange(entityId, record);
+        ViewRows.Editor editor = new ViewRows.Editor(rows, false);
+        EntityRows own = put(entityId, record, editor);
+        rows = editor.result();
+        countFailures(own);
+        haveRowsChanged = true;
+        return own.keys().length;
     }
 
-    private int putChange(String entityId, @Nullable EntityRecord record) {
+    /** @param editor is only used with the heap store */
+    private EntityRows put(String entityId, @Nullable EntityRecord record, ViewRows.Editor editor) {
         EntityRows own = record == null ? EntityRows.NONE : record.viewRows(entityId, functions);
         if (store == null) {
-            rows = rows.with(key.sliceOf(entityId), entityId, own, false);
+            editor.put(key.sliceOf(entityId), entityId, own);
         } else {
             unwritten.put(entityId, own);
         }
+        return own;
+    }
+
+    /** Called once the rows are visible. */
+    private void countFailures(EntityRows own) {
         for (byte[] rowKey : own.keys()) {
             if (ViewKeys.isFailure(rowKey)) {
                 views.stream()
@@ -228,8 +258,6 @@ public final class ViewIndex implements ReadSetOwner {
                         .forEach(view -> view.failureCount.incrementAndGet());
             }
         }
-        haveRowsChanged = true;
-        return own.keys().length;
     }
 
     /** Called after a step of the builder, which may have changed the stored rows. */

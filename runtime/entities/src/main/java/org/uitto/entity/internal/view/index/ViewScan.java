@@ -143,13 +143,13 @@ final class ViewScan {
     /** Takes logarithmic time, because the tree knows the sizes of its branches. */
     private void countInTree() {
         ViewRange counted = request.through().length == 0 ? range : range.through(request.through());
-        int first = source.recent().countBelow(keyAt(counted.lowest()));
-        int end = source.recent().countBelow(keyAt(counted.end()));
+        int first = source.recent().byKey().countBelow(keyAt(counted.lowest()));
+        int end = source.recent().byKey().countBelow(keyAt(counted.end()));
         count = Math.max(0, Math.min(limit, end - first));
         isStopped = end - first > limit;
         if (isStopped) {
             lastPosition =
-                    RowSource.positionOf(source.recent().keyAt(range.isDescending() ? end - count : first + count - 1));
+                    RowSource.positionOf(source.recent().byKey().keyAt(range.isDescending() ? end - count : first + count - 1));
         }
     }
 
@@ -192,7 +192,7 @@ final class ViewScan {
         for (byte[] prefix : range.merged()) {
             ViewRange part = range.partWith(prefix);
             if (source.hasOnlyRecent()) {
-                count += source.recent().countIn(keyAt(part.lowest()), keyAt(part.end()));
+                count += source.recent().byKey().countIn(keyAt(part.lowest()), keyAt(part.end()));
                 continue;
             }
             // Only the disk store has a thread of its own for this.

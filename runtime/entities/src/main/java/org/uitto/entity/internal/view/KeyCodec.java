@@ -279,6 +279,15 @@ public final class KeyCodec {
         return input.position();
     }
 
+    /** Returns the class of the part that starts at {@code offset}: {@link Number} for any number, and null for null. */
+    static @Nullable Class<?> classOfPart(byte[] bytes, int offset) {
+        if (bytes[offset] >= NEGATIVE_INFINITY && bytes[offset] <= POSITIVE_INFINITY) {
+            return Number.class;
+        }
+        Object part = read(ByteBuffer.wrap(bytes).position(offset));
+        return part == null ? null : part.getClass();
+    }
+
     public static int partCount(byte[] bytes) {
         int count = 0;
         for (int offset = 0; offset < bytes.length; offset = endOfPart(bytes, offset)) {

@@ -24,8 +24,10 @@ public final class QueryPart {
             ViewRange.ALL.withBounds(KeyCodec.encode(new Object[] {false}), ViewRange.ALL.until());
 
     private record Kind(Class<?> type) {
-        static Kind of(Object value) {
-            return new Kind(value instanceof Number ? Number.class : value.getClass());
+        /** Returns that of the part at {@code offset}; null if the part is null. */
+        static @Nullable Kind at(byte[] bytes, int offset) {
+            Class<?> type = KeyCodec.classOfPart(bytes, offset);
+            return type == null ? null : new Kind(type);
         }
 
         String description() {
@@ -84,14 +86,8 @@ public final class QueryPart {
                 if (bytes[offset] == 0) {
                     return List.of();
                 }
-                int end = KeyCodec.endOfPart(bytes, offset);
-                Object value =
-                        KeyCodec.decode(Arrays.copyOfRange(bytes, offset, end)).getFirst();
-                if (end == bytes.length && value instanceof String text && text.endsWith("\0")) {
-                    value = text.substring(0, text.length() - 1); // AFTER_ALL has made the terminator an escaped NUL.
-                }
-                parts.add(new Parsed(offset, value == null ? null : Kind.of(value)));
-                offset = end;
+                parts.add(new Parsed(offset, Kind.at(bytes, offset)));
+                offset = KeyCodec.endOfPart(bytes, offset);
             }
             return Collections.unmodifiableList(parts);
         } catch (RuntimeException _) {
@@ -117,9 +113,12 @@ public final class QueryPart {
     }
 
     private @Nullable Kind kindIn(byte[] position) {
-        List<@Nullable Object> parts = ViewKeys.keyOf(position).parts();
-        Object value = place.index < parts.size() ? parts.get(place.index) : null;
-        return value == null ? null : Kind.of(value);
+        byte[] key = ViewKeys.keyBytesOf(position);
+        int offset = 0;
+        for (int i = 0; i < place.index && offset < key.length; i++) {
+            offset = KeyCodec.endOfPart(key, offset);
+        }
+        return offset < key.length ? Kind.at(key, offset) : null;
     }
 
     /**

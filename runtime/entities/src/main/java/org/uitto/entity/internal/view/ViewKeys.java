@@ -79,14 +79,15 @@ public record ViewKeys(int id) {
     }
 
     byte[] rowKey(Kind kind, byte[] key, String entityId, int number) {
-        Output position = new Output(key.length + entityId.length() + 5, -1);
-        position.writeBytes(key);
-        position.writeByte(0);
-        KeyCodec.writeString(position, entityId);
-        position.writeByte(number);
-        position.writeByte(key.length >> 8);
-        position.writeByte(key.length);
-        return key(kind, position.toBytes());
+        Output row = new Output(PREFIX_BYTES + key.length + entityId.length() + 5, -1);
+        row.writeBytes(key(kind));
+        row.writeBytes(key);
+        row.writeByte(0);
+        KeyCodec.writeString(row, entityId);
+        row.writeByte(number);
+        row.writeByte(key.length >> 8);
+        row.writeByte(key.length);
+        return row.position() == row.getBuffer().length ? row.getBuffer() : row.toBytes();
     }
 
     /** Returns a copy of another view's key with this id. */

@@ -34,6 +34,14 @@ public record PartFrame(String part, int start, int end) {
         return new PartFrame(part, input.position(), input.position() + lengthBytes);
     }
 
+    /** Like {@link #enter}, but creates no object, and returns the position after the frame. */
+    public static int skipHeader(Input input) throws CodecException {
+        input.skip(Integer.BYTES);
+        input.skip(input.readVarIntFlag(true) - 1);
+        int lengthBytes = ValueFraming.checkedLength(input);
+        return input.position() + lengthBytes;
+    }
+
     public boolean isEmpty() {
         return start == end;
     }

@@ -149,6 +149,10 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
     /** A task of the {@link EventHistory}, which runs inside this actor. */
     record HistoryTask(Runnable step) implements Input {}
 
+    private interface EntryReader {
+        void read(Entries entries) throws CodecException;
+    }
+
     private enum Tick implements Input {
         INSTANCE,
         IDLE_PARTS
@@ -430,26 +434,36 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
      * @param steps runs the steps that follow a reply of Raft
      */
     private void readLog(long index, Consumer<EventPage> reader, Executor steps) {
+        readEntries(
+                index,
+                result -> reader.accept(EventPageCodec.page(
+                        result.firstIndex(), result.batches(), applied.schemas(), codec, pageBytes)),
+                steps);
+    }
+
+    private void readEntries(long index, EntryReader reader, Executor steps) {
         if (index > applied.lastIndex()) {
-            reader.accept(EventPage.empty(index));
+            pass(new Entries(index, List.of()), reader);
             return;
         }
         setup.raft().tell(new GetEntries(index, applied.lastIndex(), pageBytes, entries));
         pendingReads.add(result -> steps.execute(() -> {
             long readable = firstReadable(result);
             if (readable > result.firstIndex()) {
-                readLog(readable, reader, steps);
-                return;
-            }
-            try {
-                reader.accept(EventPageCodec.page(
-                        result.firstIndex(), result.batches(), applied.schemas(), codec, pageBytes));
-            } catch (CodecException e) {
-                throw new IllegalStateException(
-                        "Cannot deserialize the events in the committed log entries from index " + result.firstIndex(),
-                        e);
+                readEntries(readable, reader, steps);
+            } else {
+                pass(result, reader);
             }
         }));
+    }
+
+    private static void pass(Entries result, EntryReader reader) {
+        try {
+            reader.read(result);
+        } catch (CodecException e) {
+            throw new IllegalStateException(
+                    "Cannot deserialize the events in the committed log entries from index " + result.firstIndex(), e);
+        }
     }
 
     /** Like {@link #readLog}, with only the events that are retained. */
@@ -463,10 +477,10 @@ public final class EventFeed extends AbstractBehavior<EventFeed.Input> {
 
     /** Joins pages, because each has a remainder of the parts that retain nothing. */
     private void readRetained(long index, long lastIndex, RetainedPartPage retained, Consumer<EventPage> reader) {
-        readLog(
+        readEntries(
                 index,
-                page -> {
-                    if (retained.add(page)
+                result -> {
+                    if (retained.add(result, applied.schemas(), pageBytes)
                             && retained.lastIndex() < lastIndex
                             && retained.lengthBytes() < pageBytes / 4) {
                         readRetained(retained.lastIndex() + 1, lastIndex, retained, reader);

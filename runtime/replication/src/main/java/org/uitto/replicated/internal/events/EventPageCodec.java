@@ -3,6 +3,7 @@ package org.uitto.replicated.internal.events;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.apache.pekko.util.ByteString;
@@ -39,6 +40,12 @@ final class EventPageCodec {
         void command(long index, long timeMillis, Input input, int end, ClassShapes schemas) throws CodecException;
     }
 
+    /** Selects the commands that a page omits, before their events are copied. */
+    interface Filter {
+        /** The events are the remaining bytes of {@code events}, whose position it may change. */
+        boolean omits(long index, long timeMillis, Input events) throws CodecException;
+    }
+
     /**
      * Builds a page from consecutive entries: as many as fit, but at least the events of one command.
      *
@@ -50,10 +57,21 @@ final class EventPageCodec {
     static EventPage page(
             long firstIndex, List<EntryBatch> batches, Map<Long, ClassShapes> schemas, ValueCodec codec, int maxBytes)
             throws CodecException {
+        return page(firstIndex, batches, schemas, codec, maxBytes, (_, _, _) -> false);
+    }
+
+    static EventPage page(
+            long firstIndex,
+            List<EntryBatch> batches,
+            Map<Long, ClassShapes> schemas,
+            ValueCodec codec,
+            int maxBytes,
+            Filter filter)
+            throws CodecException {
         PageBuilder page = new PageBuilder(firstIndex, codec, maxBytes);
         for (EntryBatch batch : batches) {
             page.enterTerm(batch.term(), schemas.getOrDefault(batch.term(), ClassShapes.NONE));
-            batch.payloads().forEach(page::add);
+            batch.payloads().forEach((kind, array, offset, length) -> page.add(kind, array, offset, length, filter));
         }
         return page.build();
     }
@@ -61,7 +79,7 @@ final class EventPageCodec {
     /** Builds one page. The schemas are written once per term, however many batches the term has. */
     private static final class PageBuilder {
         private static final int MAX_HEADER_BYTES = 3 * 9;
-        private static final String ROWS_MANIFEST = Integer.toString(RowsChanged.KRYO_ID);
+        private static final byte[] ROWS_MANIFEST = written(Integer.toString(RowsChanged.KRYO_ID));
 
         private final long firstIndex;
         private final ValueCodec codec;
@@ -84,6 +102,12 @@ final class EventPageCodec {
             this.index = firstIndex - 1;
         }
 
+        private static byte[] written(String text) {
+            Output output = new Output(16, -1);
+            output.writeString(text);
+            return output.toBytes();
+        }
+
         void enterTerm(long newTerm, ClassShapes newSchemas) {
             if (newTerm != term) {
                 endTerm();
@@ -93,19 +117,24 @@ final class EventPageCodec {
             }
         }
 
-        void add(EntryKind kind, byte[] array, int offset, int length) throws CodecException {
+        void add(EntryKind kind, byte[] array, int offset, int length, Filter filter) throws CodecException {
             if (!isFull && kind == EntryKind.EVENTS) {
                 entry.setBuffer(array, offset, length);
-                CommandEntry command = CommandEntry.read(entry);
+                long commandMillis = CommandEntry.readTimeMillis(entry);
                 int begin = entry.position();
                 int eventBytes = endOfOwnEvents() - begin;
                 entry.setBuffer(array, begin, eventBytes);
-                if (!hasLoggedSchemas) {
-                    schemas = schemas.and(new ValueVersions(codec).localSchemas(entry));
-                }
-                isFull = eventBytes > 0 && !fits(eventBytes);
-                if (eventBytes > 0 && !isFull) {
-                    write(index + 1, command.timeMillis(), array, begin, eventBytes);
+                if (eventBytes > 0 && filter.omits(index + 1, commandMillis, entry)) {
+                    timeMillis = commandMillis;
+                } else if (eventBytes > 0) {
+                    entry.setPosition(begin);
+                    if (!hasLoggedSchemas) {
+                        schemas = schemas.and(new ValueVersions(codec).localSchemas(entry));
+                    }
+                    isFull = !fits(eventBytes);
+                    if (!isFull) {
+                        write(index + 1, commandMillis, array, begin, eventBytes);
+                    }
                 }
             }
             if (!isFull) {
@@ -117,14 +146,11 @@ final class EventPageCodec {
         private int endOfOwnEvents() throws CodecException {
             while (!entry.end()) {
                 int start = entry.position();
-                if (PartFrame.isNext(entry)) {
-                    PartFrame.enter(entry);
-                }
-                boolean isKryo = entry.readInt() == codec.kryoIdentifier();
-                if (ROWS_MANIFEST.equals(entry.readString()) && isKryo) {
+                int end = PartFrame.isNext(entry) ? PartFrame.skipHeader(entry) : codec.positionAfter(entry, 1);
+                if (entry.readInt() == codec.kryoIdentifier() && isNext(entry, ROWS_MANIFEST)) {
                     return start;
                 }
-                entry.skip(entry.readInt());
+                entry.setPosition(end);
             }
             return entry.position();
         }
@@ -247,6 +273,12 @@ final class EventPageCodec {
                 page.lastIndex(),
                 page.timeMillis(),
                 rest.build().events());
+    }
+
+    /** Returns whether {@code input} continues with these bytes. Keeps its position. */
+    static boolean isNext(Input input, byte[] bytes) {
+        int end = input.position() + bytes.length;
+        return end <= input.limit() && Arrays.equals(input.getBuffer(), input.position(), end, bytes, 0, bytes.length);
     }
 
     /** Passes each command on a page to {@code visitor}, in order. */

@@ -2,7 +2,10 @@ package org.uitto.replicated.internal.events;
 
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.pekko.util.ByteString;
 import org.uitto.history.EventPage;
 import org.uitto.kryo.ClassShapes;
@@ -17,21 +21,43 @@ import org.uitto.replicated.internal.codec.PartFrame;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.events.EntityEventFile.StoredCommand;
+import org.uitto.role.internal.RaftInput.Entries;
 
 /**
  * Builds one page of a shared log's history from consecutive pages of the log, without the events of the parts that retain none. An empty {@link PartFrame} stays in place of the
  * last such event of each part, so that a reader finds the gap, even if a later release retains the part's events. Not thread-safe.
  */
 public final class RetainedPartPage {
+    private static final class Part {
+        final String name;
+
+        /** The start of each of its frames, up to the end of the name. */
+        final byte[] header;
+
+        final boolean isRetained;
+
+        /** The last command that has lost all its events, and had one of this part; 0 if there is none. */
+        long omittedIndex;
+
+        long omittedMillis;
+
+        Part(String name, byte[] header, boolean isRetained) {
+            this.name = name;
+            this.header = header;
+            this.isRetained = isRetained;
+        }
+    }
+
     private final Predicate<String> retains;
     private final ValueCodec codec;
     private final TreeMap<Long, StoredCommand> kept = new TreeMap<>();
 
-    /** For each part, the last command all of whose events were dropped, without them. */
-    private final Map<String, StoredCommand> dropped = new HashMap<>();
-
+    private final List<Part> parts = new ArrayList<>();
     private final Output events = new Output(256, -1);
-    private final Set<String> droppedParts = new LinkedHashSet<>();
+
+    /** The parts whose events the present command loses. */
+    private final List<Part> dropped = new ArrayList<>();
+
     private long firstIndex;
     private long lastIndex;
     private long timeMillis;
@@ -119,9 +145,21 @@ public final class RetainedPartPage {
         return ByteString.fromArrayUnsafe(section.toBytes());
     }
 
+    /** Adds the entries that a page of {@code maxBytes} takes, like {@link #add(EventPage)}. Commands without a retained event are not copied. */
+    boolean add(Entries entries, Map<Long, ClassShapes> schemas, int maxBytes) throws CodecException {
+        return isContinuedAt(entries.firstIndex())
+                && add(EventPageCodec.page(
+                        entries.firstIndex(),
+                        entries.batches(),
+                        schemas,
+                        codec,
+                        maxBytes,
+                        (index, millis, input) -> omits(index, millis, input, input.limit())));
+    }
+
     /** Adds a page, unless it does not continue the earlier ones. Returns whether it has added any entry. */
     boolean add(EventPage page) {
-        if (firstIndex > 0 && page.firstIndex() != lastIndex + 1) {
+        if (!isContinuedAt(page.firstIndex())) {
             return false;
         }
         firstIndex = firstIndex > 0 ? firstIndex : page.firstIndex();
@@ -131,32 +169,73 @@ public final class RetainedPartPage {
         return page.lastIndex() >= page.firstIndex();
     }
 
-    private void add(long index, long commandMillis, Input input, int end, ClassShapes schemas) throws CodecException {
-        events.reset();
-        droppedParts.clear();
+    private boolean isContinuedAt(long index) {
+        return firstIndex == 0 || index == lastIndex + 1;
+    }
+
+    /** Returns whether a command has no retained event, and then records the gap in its parts. Moves {@code input}. */
+    private boolean omits(long index, long commandMillis, Input input, int end) throws CodecException {
+        dropped.clear();
         while (input.position() < end) {
-            int start = input.position();
-            PartFrame frame = PartFrame.isNext(input) ? PartFrame.enter(input) : null;
-            input.setPosition(frame == null ? codec.positionAfter(input, 1) : frame.end());
-            if (frame == null || retains.test(frame.part())) {
-                events.writeBytes(input.getBuffer(), start, input.position() - start);
-            } else {
-                droppedParts.add(frame.part());
+            if (passEvent(input)) {
+                return false;
             }
         }
-        boolean hasEvents = events.position() > 0;
-        droppedParts.forEach(part -> PartFrame.begin(events, part));
-        StoredCommand command = new StoredCommand(
-                index,
-                commandMillis,
-                hasEvents ? schemas : ClassShapes.NONE,
-                ByteString.fromArrayUnsafe(events.toBytes()));
-        if (hasEvents) {
-            kept.put(index, command);
-            lengthBytes += events.position();
-        } else {
-            droppedParts.forEach(part -> dropped.put(part, command));
+        for (int i = 0; i < dropped.size(); i++) {
+            dropped.get(i).omittedIndex = index;
+            dropped.get(i).omittedMillis = commandMillis;
         }
+        return true;
+    }
+
+    /** Moves {@code input} past an event, and returns whether that is retained. Otherwise adds its part to {@link #dropped}. */
+    private boolean passEvent(Input input) throws CodecException {
+        if (!PartFrame.isNext(input)) {
+            input.setPosition(codec.positionAfter(input, 1));
+            return true;
+        }
+        Part part = partAt(input);
+        input.setPosition(PartFrame.skipHeader(input));
+        if (!part.isRetained && !dropped.contains(part)) {
+            dropped.add(part);
+        }
+        return part.isRetained;
+    }
+
+    /** Returns the part of the next frame. It compares bytes, because a string for each event would be most of the cost. */
+    private Part partAt(Input input) throws CodecException {
+        for (int i = 0; i < parts.size(); i++) {
+            if (EventPageCodec.isNext(input, parts.get(i).header)) {
+                if (i > 0) { // Frequent parts move to the front.
+                    Collections.swap(parts, i, i - 1);
+                }
+                return parts.get(Math.max(0, i - 1));
+            }
+        }
+        int start = input.position();
+        PartFrame frame = PartFrame.enter(input);
+        input.setPosition(start);
+        byte[] header = Arrays.copyOfRange(input.getBuffer(), start, frame.start() - Integer.BYTES);
+        parts.add(new Part(frame.part(), header, retains.test(frame.part())));
+        return parts.getLast();
+    }
+
+    private void add(long index, long commandMillis, Input input, int end, ClassShapes schemas) throws CodecException {
+        int first = input.position();
+        if (omits(index, commandMillis, input, end)) {
+            return;
+        }
+        input.setPosition(first);
+        events.reset();
+        while (input.position() < end) {
+            int start = input.position();
+            if (passEvent(input)) {
+                events.writeBytes(input.getBuffer(), start, input.position() - start);
+            }
+        }
+        dropped.forEach(part -> PartFrame.begin(events, part.name));
+        kept.put(index, new StoredCommand(index, commandMillis, schemas, ByteString.fromArrayUnsafe(events.toBytes())));
+        lengthBytes += events.position();
     }
 
     /** Returns the size of the retained events. */
@@ -168,20 +247,26 @@ public final class RetainedPartPage {
         return lastIndex;
     }
 
+    private void addGaps(long index, List<Part> omitted) {
+        events.reset();
+        omitted.forEach(part -> PartFrame.begin(events, part.name));
+        // With the schemas of its neighbor, it starts no new section.
+        Map.Entry<Long, StoredCommand> before = kept.floorEntry(index);
+        kept.put(
+                index,
+                new StoredCommand(
+                        index,
+                        omitted.getFirst().omittedMillis,
+                        before == null ? ClassShapes.NONE : before.getValue().schemas(),
+                        ByteString.fromArrayUnsafe(events.toBytes())));
+    }
+
     EventPage build() {
-        for (StoredCommand command : dropped.values()) {
-            // With the schemas of its neighbor, it starts no new section.
-            Map.Entry<Long, StoredCommand> before = kept.floorEntry(command.index());
-            kept.put(
-                    command.index(),
-                    new StoredCommand(
-                            command.index(),
-                            command.timeMillis(),
-                            before == null
-                                    ? ClassShapes.NONE
-                                    : before.getValue().schemas(),
-                            command.events()));
-        }
+        parts.stream()
+                .filter(part -> part.omittedIndex > 0)
+                .sorted(Comparator.comparing(part -> part.name))
+                .collect(Collectors.groupingBy(part -> part.omittedIndex, TreeMap::new, Collectors.toList()))
+                .forEach(this::addGaps);
         EventPage page = EventPageCodec.filled(
                 new EventPage(firstIndex, lastIndex, 0, ByteString.emptyByteString()),
                 List.copyOf(kept.values()),

@@ -63,6 +63,15 @@ public record CommandEntry(
 
     /** Reads the header, leaving {@code input} at the first event. */
     public static CommandEntry read(Input input) throws CodecException {
+        return read(input, true);
+    }
+
+    /** Like {@link #read}, but returns only the time, and does not copy the reply. */
+    public static long readTimeMillis(Input input) throws CodecException {
+        return read(input, false).timeMillis;
+    }
+
+    private static CommandEntry read(Input input, boolean needsReply) throws CodecException {
         try {
             byte version = input.readByte();
             if (version != ORDINARY && version != WITH_LARGE_REPLY) {
@@ -75,7 +84,12 @@ public record CommandEntry(
             long firstUnanswered = number - input.readVarLong(true);
             long timeMillis = input.readVarLong(true);
             int replyBytes = input.readVarInt(true) - 1;
-            Optional<byte[]> reply = replyBytes < 0 ? Optional.empty() : Optional.of(input.readBytes(replyBytes));
+            Optional<byte[]> reply = Optional.empty();
+            if (needsReply && replyBytes >= 0) {
+                reply = Optional.of(input.readBytes(replyBytes));
+            } else {
+                input.skip(Math.max(0, replyBytes));
+            }
             return new CommandEntry(session, number, firstUnanswered, timeMillis, reply, version == WITH_LARGE_REPLY);
         } catch (KryoException | IndexOutOfBoundsException | NegativeArraySizeException e) {
             throw new CodecException("The command entry is corrupt: " + e.getMessage(), e);

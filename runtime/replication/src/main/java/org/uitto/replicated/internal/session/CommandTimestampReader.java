@@ -29,7 +29,7 @@ public final class CommandTimestampReader {
 
     private static long timeMillis(Input entry) {
         try {
-            return CommandEntry.read(entry).timeMillis();
+            return CommandEntry.readTimeMillis(entry);
         } catch (CodecException _) {
             return 0; // Written by a version with another format. Nothing depends on the time.
         }

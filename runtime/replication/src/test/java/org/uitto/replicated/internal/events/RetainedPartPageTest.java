@@ -1,20 +1,31 @@
 package org.uitto.replicated.internal.events;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.esotericsoftware.kryo.io.Output;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.uitto.history.EventPage;
 import org.uitto.kryo.ClassShapes;
+import org.uitto.log.EntryBatch;
+import org.uitto.log.EntryKind;
+import org.uitto.log.LogPosition;
+import org.uitto.log.Payloads;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.events.EntityEventFile.StoredCommand;
 import org.uitto.replicated.internal.part.InPart;
+import org.uitto.replicated.internal.session.CommandEntry;
+import org.uitto.role.internal.RaftInput.Entries;
 
 class RetainedPartPageTest {
     private static final ActorTestKit KIT = ActorTestKit.create();
@@ -44,6 +55,42 @@ class RetainedPartPageTest {
                         Integer.MAX_VALUE),
                 KEPT::equals,
                 codec);
+    }
+
+    /** Each argument lists the parts of one entry's events. The time of an entry is its index. */
+    private Entries entries(long firstIndex, List<List<String>> commands) throws CodecException {
+        Payloads.Builder payloads = new Payloads.Builder();
+        long index = firstIndex;
+        for (List<String> parts : commands) {
+            Output entry = new Output(64, -1);
+            new CommandEntry(1, index, index, index++, Optional.of(new byte[3]), false).write(entry);
+            for (String part : parts) {
+                codec.append(new InPart(part, "event"), entry);
+            }
+            payloads.add(EntryKind.EVENTS, entry.toBytes());
+        }
+        return new Entries(firstIndex, List.of(new EntryBatch(new LogPosition(1, firstIndex), payloads.build())));
+    }
+
+    @Test
+    void omittedEntriesTakeNoRoomAndLeaveTheLastGapOfEachPart() throws CodecException {
+        String other = PLAIN + "er";
+        List<List<String>> commands = new ArrayList<>(List.of(List.of(PLAIN, KEPT, other)));
+        commands.addAll(Collections.nCopies(50, List.of(PLAIN, other, PLAIN)));
+        commands.addAll(List.of(List.of(KEPT), List.of(PLAIN), List.of()));
+        Entries log = entries(1, commands);
+        EventPage all = EventPageCodec.page(1, log.batches(), Map.of(), codec, Integer.MAX_VALUE);
+        RetainedPartPage retained = new RetainedPartPage(KEPT::equals, codec);
+
+        assertTrue(retained.add(log, Map.of(), 1_000));
+        assertFalse(retained.add(entries(60, List.of(List.of(other))), Map.of(), 1_000));
+        EventPage page = retained.build();
+
+        assertEquals(RetainedPartPage.of(all, KEPT::equals, codec), page);
+        assertEquals(List.of(54L, 53L), List.of(page.lastIndex(), page.timeMillis()));
+        assertEquals(PartPages.select(all, KEPT, 1, codec), PartPages.select(page, KEPT, 1, codec));
+        assertEquals(52, PartPages.select(page, other, 1, codec).firstIndex());
+        assertEquals(54, PartPages.select(page, PLAIN, 1, codec).firstIndex());
     }
 
     @Test

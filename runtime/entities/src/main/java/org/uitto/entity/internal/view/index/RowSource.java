@@ -129,7 +129,8 @@ record RowSource(
         boolean visitRecentUpTo(byte[] end) {
             while (continues && next != null && Arrays.compareUnsigned(next.key(), end) * direction <= 0) {
                 RowTree.Row row = next;
-                visit(new Found(positionOf(row.key()), slices.contains(row.slice()), () -> StoredValue.of(row.value())));
+                visit(new Found(
+                        positionOf(row.key()), slices.contains(row.slice()), () -> StoredValue.of(row.value())));
                 next = continues && rest.hasNext() ? rest.next() : null;
             }
             return continues;

@@ -93,7 +93,8 @@ final class RowTree {
                     .map(child -> ((RowTree) child).filtered(isKept))
                     .toArray());
         }
-        Object[] rows = Arrays.stream(items).filter(row -> isKept.test((Row) row)).toArray();
+        Object[] rows =
+                Arrays.stream(items).filter(row -> isKept.test((Row) row)).toArray();
         return rows.length == size
                 ? this
                 : leaf(Arrays.stream(rows).map(row -> ((Row) row).key).toArray(byte[][]::new), rows);

@@ -148,8 +148,8 @@ final class ViewScan {
         count = Math.max(0, Math.min(limit, end - first));
         isStopped = end - first > limit;
         if (isStopped) {
-            lastPosition =
-                    RowSource.positionOf(source.recent().byKey().keyAt(range.isDescending() ? end - count : first + count - 1));
+            lastPosition = RowSource.positionOf(
+                    source.recent().byKey().keyAt(range.isDescending() ? end - count : first + count - 1));
         }
     }
 

@@ -2,7 +2,8 @@
 enabled: true
 
 # The name of the cluster, its pods and its volumes; empty for that of the release. A parent that has this chart twice needs it.
-# Helm refuses to change it after the installation, because an empty cluster would replace the nodes.
+# Helm refuses to change it after the installation, because an empty cluster would replace the nodes. Under a parent
+# chart, it checks that once chart 0.9 or later is installed.
 fullnameOverride: ""
 
 # The application's image, and the arguments of its entry point. Required.
@@ -10,6 +11,7 @@ image: ""
 args: []
 
 # The number of nodes. Change it with "helm upgrade", which retires the surplus nodes before it stops their pods.
+# Its Job contacts the cluster only if the number falls. If it rises again, a pod rejoins with its old volume or an empty one.
 replicas: 3
 
 # The number of replicas of each group, 3 or 5. That many pods are the initial members.
@@ -36,6 +38,9 @@ jvmOptions: >-
   -XX:MaxGCPauseMillis=40 -XX:+UseTransparentHugePages -XX:+UseCompactObjectHeaders
 
 # Further settings, as HOCON. They override the chart's, which override every setting of the image and of jvmOptions.
+# The chart names its settings in the variable UITTO_DEPLOYMENT_FILE. A node refuses to start if the image selects another journal
+# plugin, a directory for backups, or another folder that already has data. To keep such a setting, or the image's uitto.cluster
+# of an existing cluster, repeat it here.
 # For example: uitto.entities.store = disk
 settings: ""
 
@@ -61,6 +66,7 @@ cli:
   # The image needs one of the two jars. For Spring Boot: [java, -jar, /opt/tickets.jar, uitto].
   command: [java, -cp, "/opt/uitto/uitto-cli.jar:/opt/uitto/uitto-samples.jar", org.uitto.tools.cli.OperatorCommand]
   # Empty for that of the nodes. The Job needs no permissions, but the account must exist before the first sync of Argo CD.
+  # If that sync creates the account of the nodes, set "default".
   serviceAccountName: ""
 
 # Whether a pod stays pending rather than make the zones uneven. Every machine then needs a zone label.
@@ -69,7 +75,7 @@ requireZones: false
 # Whether each pod needs a machine of its own.
 antiAffinity: true
 
-# Whether to refuse "kubectl scale", which retires no node. It needs Kubernetes 1.30, and the right to create a
+# Whether to refuse "kubectl scale", which retires no node, except to 0 and back. It needs Kubernetes 1.30, and the right to create a
 # ValidatingAdmissionPolicy.
 guardScaling: true
 

@@ -14,6 +14,20 @@ import org.uitto.log.NodeId;
 /**
  * Traces commands with OpenTelemetry: {@code UittoTracing.bind(system, openTelemetry)}. Requires
  * {@code io.opentelemetry:opentelemetry-api}. The spans are listed in {@code docs/operate/tracing.md}. Thread-safe.
+ *
+ * <p>{@code uitto.outcome} is {@code answered}, {@code repeated}, or the reason for a failure. {@code uitto.ask} has a {@code sent} event each time
+ * that the command is sent to a leader, and one {@code uitto.handle} span for each leader that replied. The {@code uitto.write} spans of a batch end
+ * together. That of its first command links to the {@code uitto.handle} spans of up to 128 others, and theirs link to that of the first.
+ *
+ * <p>A trace can be incomplete:
+ *
+ * <ul>
+ *   <li>A follower records writes only if it is in {@code uitto.members} or {@code uitto.contact-points}, and up to 10 s after it was bound.
+ *   <li>{@code uitto.propose}, {@code uitto.replicate} and {@code uitto.write} are missing if hundreds of further writes complete before the reply.
+ *   <li>For a command that a previous leader appended, {@code uitto.handle} ends immediately and has no children.
+ *   <li>A command that is sent immediately after the system has obtained its first reference to the actor may start a separate trace.
+ *   <li>If the sampler or a span processor throws, traces are lost, but commands are not affected. The first failure is logged.
+ * </ul>
  */
 public final class UittoTracing implements AutoCloseable {
     private final Runnable onClose;

@@ -61,9 +61,6 @@ class PageLinksTest {
         // The mechanisms have an index of their own.
         unlisted.removeIf(page -> !page.startsWith(docs) || page.startsWith(docs.resolve("internals/mechanisms")));
         unlisted.remove(index);
-        // Messages of earlier Uitto versions cite these, which only link to the pages that have replaced them.
-        unlisted.remove(docs.resolve("services/redis.md"));
-        unlisted.remove(docs.resolve("services/etcd-authentication.md"));
         linksIn(textOf(index)).forEach(link -> unlisted.remove(docs.resolve(link.group(1))));
 
         assertEquals(List.of(), unlisted, "Add these pages to docs/README.md");

@@ -25,6 +25,7 @@ import org.uitto.journal.query.internal.DurableStates;
  * is kept. A deletion keeps the revision, the persistence id and the tag, and appears in queries as a
  * {@code DeletedDurableState}. Queries return the latest change of each state, at a {@code Sequence} offset that never
  * changes; the offset that a query starts from is exclusive.
+ * The first query after a start reads all states, to build an index on the heap.
  *
  * @param <A> the type of the states
  */

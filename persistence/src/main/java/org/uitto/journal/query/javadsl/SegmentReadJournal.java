@@ -30,6 +30,10 @@ import org.uitto.journal.query.internal.EventQueries;
  * persistence id in order. A current query includes every write that was acknowledged before it started. Queries by tag and
  * by slices share one series of {@code Sequence} offsets, which never change; the offset that a query starts from is
  * exclusive. In a query by persistence id, the offset is the sequence number.
+ *
+ * <p>The first query by tag or by slices builds an index of all events, which is stored in the journal. Offsets are valid only for this journal: a live
+ * query fails if its offset is higher than any that was assigned, as after a restore from an older copy. Queries ignore the ids of Raft logs, which
+ * start with {@code uitto/}. The journal rejects an actor's writes to ids that start with {@code uitto:index/} or {@code uitto:state/}.
  */
 public final class SegmentReadJournal
         implements PersistenceIdsQuery,

@@ -66,7 +66,7 @@ public final class JournalCommand {
     @Command(
             name = "dump",
             description =
-                    "Prints every readable journal record as a line of JSON, in file order, including deleted events and older copies. Changes nothing. If the journal is corrupt, prints the locations on standard error and exits with 1.")
+                    "Prints every readable journal record as a line of JSON, in file order, including deleted events and older copies. A payload is in base64, and a timestamp in milliseconds since the epoch, or 0 if it was not recorded. Changes nothing. If the journal is corrupt, prints the locations on standard error and exits with 1.")
     int dump(
             @Parameters(paramLabel = "DIRECTORY", description = DIRECTORY) Path directory,
             @Option(
@@ -101,7 +101,7 @@ public final class JournalCommand {
     @Command(
             name = "repair",
             description =
-                    "Repairs a corrupt journal so that it opens again, and reports what is lost. Nothing is deleted: the old files are moved to a folder damaged-... within DIRECTORY. A persistence id that lost acknowledged events is refused from then on, until it is discarded. Without --yes this is a dry run, which exits with 1 if there is anything to repair.")
+                    "Repairs a corrupt journal so that it opens again, and reports what is lost. Nothing is deleted: the old files are moved to a folder damaged-... within DIRECTORY. A persistence id that lost acknowledged events is refused from then on, until it is discarded. If the identity file is corrupt, the next node that opens the journal becomes its owner. Without --yes this is a dry run, which exits with 1 if there is anything to repair.")
     int repair(
             @Mixin OutputFormat format,
             @Parameters(paramLabel = "DIRECTORY", description = DIRECTORY) Path directory,

@@ -24,7 +24,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "backup",
         description =
-                "Writes an online backup of GROUP, or of all groups, to FILE. It contains everything acknowledged before the start, including sessions and timers. With --every, FILE is a folder that receives periodic backups.")
+                "Writes an online backup of GROUP, or of all groups, to FILE. It contains everything acknowledged before the start, including sessions and timers. With --every, FILE is a folder that receives periodic backups.",
+        footer = {
+            "%nWith --every, a backup is full after 23 incremental ones, when these reach the size of the last full one, or when a file is corrupt. The last file that has each group is always kept."
+        })
 public final class BackupCommand extends ClusterCommand {
     @Parameters(
             index = "0",

@@ -30,7 +30,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "balance",
         description =
-                "Moves replicas and leaders until they are evenly distributed over the nodes, without downtime. Without --yes it only prints the plan. It can be interrupted at any time and run again.")
+                "Moves replicas and leaders until they are evenly distributed over the nodes, without downtime. Without --yes it only prints the plan. It can be interrupted at any time and run again.",
+        footer = {
+            "%nRuns with different goals undo each other. If the groups have different numbers of replicas, pass --replicas. A node that is unreachable or does not run a group gets no replica of it, and the command then exits with 1. Automatic leader placement may move leaders again."
+        })
 public final class BalanceCommand extends ClusterCommand {
     @Parameters(
             arity = "0..*",

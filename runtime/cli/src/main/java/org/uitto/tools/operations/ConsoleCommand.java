@@ -26,7 +26,17 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "console",
         description =
-                "Serves a read-only web console on loopback until interrupted, and prints its link. It shows the cluster's health, entities, views and durable messages, and answers SQL.")
+                "Serves a read-only web console on loopback until interrupted, and prints its link. It shows the cluster's health, entities, views and durable messages, and answers SQL.",
+        footer = {
+            "%nLimits:",
+            "- A read fails after three times --timeout. Each page of events reads the group's history from its start, and gets 2 minutes more. For a long history, use \"entity --events\".",
+            "- A state above 16 million characters of JSON is not shown. Use \"export\".",
+            "- A message to a single actor, or above 16 KiB, is shown as the start of its toString().",
+            "- Timers have no names, because only a hash of the key is stored.",
+            "- A node counts as unreachable after 2 s, or after three times as long as its last reply took.",
+            "- A rollout appears only while nodes run different Uitto versions, check stored data or build a view.",
+            "- Heap use and free disk space are only in the metrics, and stored groups that no node runs only in \"status\"."
+        })
 public final class ConsoleCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();

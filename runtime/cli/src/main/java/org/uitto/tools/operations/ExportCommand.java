@@ -29,7 +29,10 @@ import picocli.CommandLine.Parameters;
             "  export Order --view open --prefix anna"
         })
 public final class ExportCommand extends ScanCommand {
-    @Parameters(index = "1..*", paramLabel = "TYPE", description = "Further types. Each line then names its type.")
+    @Parameters(
+            index = "1..*",
+            paramLabel = "TYPE",
+            description = "Further types, one after another. Each line then names its type.")
     private List<String> others = new ArrayList<>();
 
     @Option(names = "--events", description = "Print the events of one type instead.")
@@ -38,7 +41,11 @@ public final class ExportCommand extends ScanCommand {
     @Option(names = "--one-moment", description = "Fail unless all states are from one moment of one log.")
     private boolean needsOneMoment;
 
-    @Option(names = "--view", paramLabel = "VIEW", description = "Print only the entities with a selected row in it.")
+    @Option(
+            names = "--view",
+            paramLabel = "VIEW",
+            description =
+                    "Print only the entities with a selected row in it, each once, in the order of the view within each group.")
     private @Nullable String view;
 
     @Mixin

@@ -34,7 +34,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "move",
         description =
-                "Moves an entity TYPE into a shared log, or to a group of its own. The type pauses while its entities are copied. Without --yes it only prints the plan. Without --to, it shows where the type is.")
+                "Moves an entity TYPE into a shared log, or to a group of its own. The type pauses while its entities are copied. Without --yes it only prints the plan. Without --to, it shows where the type is.",
+        footer = {
+            "%nThe command can be repeated, also after a refusal. The plan reads the whole type, and assumes 10,000 entities and 5 MiB per second. Each node checks its release, memory and disk only when the move starts.",
+            "%nA new log starts on the initial members, and gets the voters of the type too if those are too few. A group of its own starts on the voters of the log.",
+            "%nDuring the pause, commands wait in order. They fail without effect after uitto.proxy.give-up-after, or beyond uitto.proxy.max-waiting-commands. Neither \"messages\" nor the metrics show the messages of the former group meanwhile.",
+            "%nAfterwards, \"transfer\", \"members\" and \"snapshot\" need the group that this command shows, and the unique keys are checked as after a restart of all nodes."
+        })
 public final class MoveCommand extends ClusterCommand {
     private static final String OWN = "own";
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);

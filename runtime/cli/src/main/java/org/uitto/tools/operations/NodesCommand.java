@@ -36,7 +36,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "nodes",
         description =
-                "Lists the nodes with their zones, and the latest decisions of automatic repair and balancing, which it can pause and resume. Retires nodes.")
+                "Lists the nodes with their zones, and the latest decisions of automatic repair and balancing, which it can pause and resume. Retires nodes.",
+        footer = {
+            "%n\"retire\" is refused if a group would lose a voter or its quorum, or if a node stores groups that it does not run. Only the embedded journal and JDBC can list those; with another journal, stop the node first. After an interruption, the nodes get no replicas until you repeat or cancel the command."
+        })
 public final class NodesCommand extends ClusterCommand {
     private static final String NO_REPLY = "No node replied. Check the contact points.";
     private static final Pattern NUMBERED = Pattern.compile("(.*?)([0-9]{1,9})");

@@ -20,7 +20,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "retire",
         description =
-                "Deletes the data of an entity type or an actor that no node hosts any more, and the messages that wait for it. This cannot be undone. Without --yes it only shows what it would delete.")
+                "Deletes the data of an entity type or an actor that no node hosts any more, and the messages that wait for it. This cannot be undone. Without --yes it only shows what it would delete.",
+        footer = {
+            "%nIt is refused if a node has hosted NAME since its start, if a node does not respond, or if another group has no leader. It exits with 0 also if nothing is left to delete. Messages that other groups have already accepted are kept. Outside a shared log, a later release can use the name again, and starts empty; restart the clients then.",
+            "%nA shared log without types remains as an idle group. \"retire --actor shared-main\" deletes it; restart the nodes before you use its name again. If the application has no type left, that also deletes a log with types. Then retire each of these, so that other groups forget them."
+        })
 public final class RetireCommand extends ClusterCommand {
     private static final Retirement NOTHING = new Retirement(Map.of(), Map.of());
 

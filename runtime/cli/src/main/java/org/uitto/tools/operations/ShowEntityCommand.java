@@ -30,7 +30,19 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** {@code entity}: prints the state or the events of an entity, or repairs it. */
-@Command(name = "entity", description = "Prints the state of an entity as JSON, replaces it, or deletes the entity.")
+@Command(
+        name = "entity",
+        description = "Prints the state of an entity as JSON, replaces it, or deletes the entity.",
+        footer = {
+            "%nThe file of --replace is the printed JSON, in UTF-8, and must fit into uitto.proxy.max-command-bytes. An unchanged part keeps its value, whatever its class. You can edit:",
+            "- Numbers, booleans, strings, Java enums, byte[], UUID, URI, Currency and the common classes of java.time. A value that is declared as Object gets the class of the one that it replaces, or of all its neighbors.",
+            "- Java records and other objects, with all their fields. Only the constructor of a record runs.",
+            "- \"@class\", which names a declared or registered class. At the top, it changes the class of the state.",
+            "- Collections, maps, arrays, Optional and Option. An existing one keeps its kind, comparator and order of keys. A new one must be declared with an unsorted type of the JDK.",
+            "- Elements whose classes JSON does not show, such as an Integer and a Long in one list, only in place or if each keeps a unique string field.",
+            "%nA replacement is refused if the state counts as deleted, makes a view throw, takes another entity's unique key, or exceeds a size limit. It is also refused if the type is recovered from its events, or if it would start the first timer of an entity that has only imported events.",
+            "%nAfter a replacement, the entity keeps its sequence number, and is offered its stashed commands again. A changed timer starts again. So do all timers of a failed entity whose state is unreadable, or whose skipped events have changed a deadline. After a deletion, stashed commands fail, and stashed durable messages are delivered again."
+        })
 public final class ShowEntityCommand extends ClusterCommand {
     private static final int MAX_FILE_BYTES = 4_000_000;
 

@@ -33,7 +33,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "split",
         description =
-                "Splits a GROUP of entities in the middle, or a GROUP or an entity TYPE as the options specify, without downtime. This cannot be undone. Without --yes it only prints the plan. With only a TYPE, it lists the type's groups.")
+                "Splits a GROUP of entities in the middle, or a GROUP or an entity TYPE as the options specify, without downtime. This cannot be undone. Without --yes it only prints the plan. With only a TYPE, it lists the type's groups.",
+        footer = {
+            "%nAn interrupted command can be repeated if it names a TYPE or has --at. Otherwise it would split the group a second time. The new group has the voters of the old one. With the heap store, a split stops the group for one pass over its timers and idempotency keys."
+        })
 public final class SplitCommand extends ClusterCommand {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 

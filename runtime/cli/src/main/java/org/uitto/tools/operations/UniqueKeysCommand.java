@@ -39,7 +39,8 @@ public final class UniqueKeysCommand extends ClusterCommand {
     @Parameters(
             index = "2..*",
             paramLabel = "PART",
-            description = "The parts of the key, as the application computes it.")
+            description =
+                    "The parts of the key, as the application computes it. A part such as 42 finds a number or a string; in double quotes, only a string.")
     private List<String> parts = new ArrayList<>();
 
     @Option(

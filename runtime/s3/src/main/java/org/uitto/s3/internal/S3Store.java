@@ -44,6 +44,9 @@ import software.amazon.awssdk.utils.Md5Utils;
 /**
  * Objects below a prefix of an S3-compatible bucket. The SDK retries each request. Uploads carry {@code Content-MD5}, because many compatible
  * servers reject the SDK's trailing checksums.
+ *
+ * <p>After status 409, an upload starts again, up to five times. If the server refuses {@code If-None-Match} with status 501 or 400, the store checks
+ * that the object does not exist, and writes it without the condition.
  */
 public final class S3Store implements ObjectStore {
     /** S3 requires at least 5 MiB in each part but the last. One part at a time is in memory. */

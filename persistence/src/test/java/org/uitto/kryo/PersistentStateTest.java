@@ -17,7 +17,7 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePVector;
 
-/** Persistent collections in a state, as {@code docs/guide/behaviors.md} shows them. */
+/** Persistent collections in a state, which {@code docs/reference/behaviors.md} describes. */
 class PersistentStateTest {
     public static final class ShopRegistrar implements KryoRegistrar {
         @Override

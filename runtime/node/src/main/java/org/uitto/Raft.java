@@ -178,6 +178,9 @@ public final class Raft implements Extension {
      * Runs a read-only command on a replicated actor at the given consistency level. Unlike an ordinary {@code ask},
      * which the leader serves, a read is served by this node's replica, or else by any other replica.
      *
+     * <p>After a slow read, a node uses another replica for 1 s, and for up to 16 s if its own stays slow. A client reads from the first
+     * member that replies, and a node outside the group from the leader.
+     *
      * @param command creates the command from the reply-to reference; its handler must only reply
      * @param timeout the time after which the read fails with a {@link java.util.concurrent.TimeoutException}; also
      *     limited by {@code uitto.proxy.give-up-after}
@@ -196,7 +199,8 @@ public final class Raft implements Extension {
     /**
      * Returns a token that covers every write that {@code name} has acknowledged or shown to this actor system so far.
      * A read {@link Consistency#after after} the token, on any node, sees all of these writes. After a reply that was
-     * stashed, deferred or sent by a side effect, the token needs the leader, and fails like a linearizable read.
+     * stashed, deferred or sent by a side effect, the token needs the leader, and fails like a linearizable read. If the actor passes a
+     * command on to another, which replies, the token does not cover the other's writes.
      */
     public CompletionStage<ReadToken> token(String name, Duration timeout) {
         return CompletionStageConverter.of(

@@ -82,7 +82,7 @@ public final class Entity<Command, E> {
     }
 
     /**
-     * Defines an entity type.
+     * Defines an entity type. The factory, and a {@code Behaviors.setup} in it, run on every replica.
      *
      * @param factory creates the behavior of an entity each time it is activated. It is also called with a placeholder
      *     id such as "-" or "0" to inspect the behavior, and may throw for it; that instance never receives a command.
@@ -130,7 +130,9 @@ public final class Entity<Command, E> {
 
     /**
      * Returns a copy whose behavior is inspected with {@code entityId} instead of placeholder ids. If the factory parses its ids, this
-     * lets {@code init} check its classes and makes queries cheaper. No entity is created. Must be the same on every node.
+     * lets {@code init} check its classes and makes queries cheaper. No entity is created. Must be the same on every node. Without it, such
+     * a type retains all events, and each query reads them all; persistence ids can be paged for only one such type, and clients assume the
+     * form {@code TypeName|entityId}.
      */
     public Entity<Command, E> withExampleId(String entityId) {
         ShardingEnvelope.checkId(entityId);
@@ -147,7 +149,10 @@ public final class Entity<Command, E> {
                 settings);
     }
 
-    /** Returns a copy for which {@link ClusterSharding#init} returns a reference that accepts the messages of {@code newExtractor}. */
+    /**
+     * Returns a copy for which {@link ClusterSharding#init} returns a reference that accepts the messages of {@code newExtractor}. A
+     * message with an invalid id becomes a dead letter.
+     */
     public <Envelope> Entity<Command, Envelope> withMessageExtractor(
             ShardingMessageExtractor<Envelope, Command> newExtractor) {
         return new Entity<>(

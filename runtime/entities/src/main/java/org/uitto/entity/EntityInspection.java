@@ -75,7 +75,7 @@ public final class EntityInspection {
     }
 
     /**
-     * Returns the committed state on the entity's leader; empty if the entity does not exist.
+     * Returns the committed state on the entity's leader; empty if the entity does not exist. It fails above 4 million characters.
      *
      * @return fails with an {@link IllegalStateException} if the entity has failed
      */

@@ -12,6 +12,19 @@ import org.uitto.entity.internal.routing.EntityTypeRouter;
 /**
  * Recomputes the states of entities from their retained events, with the event handler that their leader runs now. The entities stay
  * available, and the results go through the log. See {@code docs/guide/rebuild.md}. Immutable.
+ *
+ * <p>Each rebuilt entity is restarted, also a failed one, and a repair is replaced. Its timers are recomputed, and unchanged ones keep
+ * their deadlines; they do not start during an import. Each new state is retained like an event.
+ *
+ * <ul>
+ *   <li>An entity is refused if its events are missing, unreadable or newer than the leader, its handler throws, or its state exceeds the
+ *       size of an event or the memory limit. So is a plain {@code ReplicatedBehavior} whose group has discarded any events, unless it was
+ *       deleted since, because its gaps cannot be detected.
+ *   <li>A deleted entity stays deleted, and of a recreated one only the latest life counts. An imported one starts from its imported
+ *       snapshot.
+ *   <li>It covers the entities that exist on the leader. Use {@link #only} for one that a faulty {@code isDeleted} has deleted, or that
+ *       only a follower has.
+ * </ul>
  */
 public final class EntityRebuild {
     private final RebuildClient client;

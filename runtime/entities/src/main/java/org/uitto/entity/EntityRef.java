@@ -94,7 +94,10 @@ public final class EntityRef<Command>
         return typeKey;
     }
 
-    /** Sends a command, which takes effect at most once. */
+    /**
+     * Sends a command, which takes effect at most once. It is retried until the group has completed no command of this process for
+     * {@code uitto.proxy.give-up-after}, and then becomes a dead letter in this actor system.
+     */
     @Override
     public void tell(Command command) {
         host().tell(new ShardingEnvelope<>(entityId, command));

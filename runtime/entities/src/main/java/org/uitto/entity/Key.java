@@ -26,6 +26,7 @@ import org.uitto.kryo.KryoSerializable;
  *
  * <p>Parts of different kinds are never equal, and sort in the order of this list. An {@code Optional} or a Scala {@code Option} counts as its
  * content, or as null. Scala's numbers and {@code FiniteDuration} count as Java's, and its case objects and enum values as their names.
+ * {@code Month} and {@code DayOfWeek} are enums, so use {@code getValue()} for the order of the calendar.
  */
 public final class Key implements Comparable<Key>, KryoSerializable {
     /** The maximum size of a key. A string takes its length in UTF-8 plus 2 bytes, and a {@code long} or a time at most 14. */
@@ -50,7 +51,11 @@ public final class Key implements Comparable<Key>, KryoSerializable {
         return new Key(bytes);
     }
 
-    /** Returns the parts. A whole number in the range of {@code long} is a {@code Long}, and any other finite one a {@code BigDecimal}. */
+    /**
+     * Returns the parts. A whole number in the range of {@code long} is a {@code Long}, and any other finite one a {@code BigDecimal}. An
+     * enum constant is its name, a time with an offset and a date is an {@code Instant}, an {@code OffsetTime} is in UTC or the nearest
+     * offset in the same day, and a {@code Period} is normalized.
+     */
     public List<@Nullable Object> parts() {
         return Collections.unmodifiableList(KeyCodec.decode(bytes));
     }

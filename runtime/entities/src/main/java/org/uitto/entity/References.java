@@ -12,7 +12,7 @@ import java.lang.annotation.Target;
  * {@link Indexed}, and needs protocol version 9, and both tables in one shared log.
  *
  * <p>The field is a {@code String}, a whole number or a {@code UUID}, or an {@code Optional} or a {@code Set} of these. Null
- * refers to nothing.
+ * refers to nothing. The id must fit into a {@link Key}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -23,7 +23,7 @@ public @interface References {
         /** Refuses the transaction if a child remains at its end, like SQL's deferred {@code NO ACTION}. */
         RESTRICT,
 
-        /** Deletes them. */
+        /** Deletes them. A child whose set has other parents is deleted too. */
         CASCADE,
 
         /** Empties the field, like SQL's {@code SET NULL}, or removes the element of a set. */

@@ -15,6 +15,12 @@ import java.lang.annotation.Target;
  * @Table
  * record Pet(@Indexed String name, @References(to = Owner.class, onDelete = CASCADE) String ownerId) {}
  * }
+ *
+ * <p>For a computed key, declare a {@link View} or a {@link Unique} of {@code Tables.keyOf} in a static field or in the companion object.
+ * {@code @KeepEvents} retains earlier values.
+ *
+ * <p>The stored names of indexes and keys consist of their fields, as in {@code by.lastName.firstName}, {@code email.ignore-case} and
+ * {@code ref:Pet:ownerId:Owner}. One with more than 80 characters, or with others than ASCII, is shortened and gets a hash.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -17,6 +17,20 @@ import org.apache.pekko.annotation.InternalApi;
  * <p>A command that would take another entity's key fails with {@link org.uitto.replicated.ReplicationException.DuplicateKey}. The function
  * must depend only on the state. It is not called for an entity without events, a deleted one, or a null state.
  *
+ * <p>The leader checks the state after all events of a command, and an unchanged key is never a duplicate. A command is also rejected if
+ * the function throws for its new state, but did not for the old one. Other changes that would take a key end as follows:
+ *
+ * <ul>
+ *   <li>A timer of the state is retried, and a durable message is retried and then parked. A message of the entity's actor becomes a dead
+ *       letter.
+ *   <li>A stashed command fails when it is released, and a repair at {@code --yes}, but not in its preview.
+ *   <li>A rebuild keeps the entity's state, and reports it. Run it again if it has freed the key meanwhile.
+ *   <li>An import stops that entity, and reports it. If keys have moved between the old entities, {@code forget} one, or add the constraint
+ *       afterwards.
+ * </ul>
+ *
+ * <p>An erasure removes the entity's present and former keys from all disks.
+ *
  * @param <State> the state type of the entities
  */
 public final class Unique<State> {

@@ -38,7 +38,10 @@ import org.uitto.replicated.ReplicationException;
  *
  * <p>The methods that take parts throw an {@link IllegalArgumentException} like {@link Key#of}. The parts of a bound follow those of the
  * {@link #prefix}, and a key that starts with them counts as equal to them. A bound must not contain an enum constant, because keys sort by its name.
- * A query fails with {@link ReplicationException.Rejected} if a part has another kind than in all rows.
+ * A query fails with {@link ReplicationException.Rejected} if a part has another kind than in all rows. That check covers the rows that
+ * share the earlier parts, and ignores null. So if a view mixes kinds in one part, precede it with a part that names the kind.
+ *
+ * <p>A page and a count are each read from one state of each group; distinct values and the skipping of rows may take many reads.
  *
  * @param <Value> the type of the rows' values
  */
@@ -84,7 +87,8 @@ public final class ViewQuery<Value> {
 
     /**
      * Returns a copy that selects the keys that start with any of these, and orders them by the rest of the key and the entity id. It replaces
-     * a {@link #prefix}. Its cursors stay valid for other prefixes.
+     * a {@link #prefix}. Its cursors stay valid for other prefixes. Duplicates count once, and an entity with rows under two prefixes
+     * appears twice. Each prefix costs a seek.
      *
      * @param prefixes up to {@value #MAX_PREFIXES} within {@link #MAX_PREFIXES_BYTES}, with the same number of parts. An empty collection selects no row
      * @throws IllegalArgumentException otherwise
@@ -105,7 +109,9 @@ public final class ViewQuery<Value> {
     }
 
     /**
-     * Returns a copy whose first page and stream start after this many rows. A page with a cursor and {@link #count} ignore it.
+     * Returns a copy whose first page and stream start after this many rows. A page with a cursor and {@link #count} ignore it. Concurrent
+     * writes shift the rows, so prefer a cursor. With one prefix, the time is logarithmic on the heap, and one step for about 256 rows on
+     * disk.
      *
      * @throws IllegalArgumentException unless the number is from 0 to {@value #MAX_SKIPPED_ROWS}
      */
@@ -224,7 +230,8 @@ public final class ViewQuery<Value> {
 
     /**
      * Returns a copy that omits the entities whose rows cannot be computed, instead of failing. It still prefers a replica that has all
-     * rows, and fails if a group has more than {@value #MAX_SKIPPED_ENTITIES} such entities.
+     * rows, and fails if a group has more than {@value #MAX_SKIPPED_ENTITIES} such entities. It waits up to a second for such a replica,
+     * and otherwise prefers the leader. The ids can be anyone's, so do not show them to users.
      *
      * @param onSkipped receives their ids, if there are any, before each page or count completes. Their keys are unknown, so it gets all of
      *     them, whatever the query selects. If it throws, the query fails
@@ -240,7 +247,8 @@ public final class ViewQuery<Value> {
     }
 
     /**
-     * Reads a page.
+     * Reads a page. If it ends among up to 500 rows of one entity with the same key, its cursor has about 5 characters for each, so that an
+     * unchanged one appears exactly once. Beyond 500, a change can shift the others.
      *
      * @param limit the maximum number of rows, from 1 to {@value #MAX_PAGE_ROWS}
      * @param cursor the {@link ViewPage#next} of the previous page; empty for the first. It may come from an untrusted source, because it

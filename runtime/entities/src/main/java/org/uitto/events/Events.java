@@ -22,6 +22,9 @@ import org.uitto.replicated.internal.events.EventPageSource;
  * a {@link HistoryDivergedException} if a restore or a recovery has removed events that it has emitted or that its
  * offset covers, and with a {@link java.util.concurrent.TimeoutException} if no replica replies within
  * {@code uitto.proxy.give-up-after}. A consumer that restarts from its last processed offset misses no event.
+ *
+ * <p>After a split, a stream reads the old group first, and may need a leader in the type's first group. A {@code current} stream may then
+ * also deliver newer events of a group that its node did not know at the start.
  */
 public final class Events {
     private final ActorSystem<?> system;
@@ -142,7 +145,10 @@ public final class Events {
         return endOffset(typeKey, typeKey.sliceOf(entityId), typeKey.sliceOf(entityId));
     }
 
-    /** Streams the events of one entity. The first such query on a replica indexes its group; later ones read only the entity's events. */
+    /**
+     * Streams the events of one entity. The first such query on a replica indexes its group; later ones read only the entity's events. That
+     * is repeated after a restart or an erasure, and at least hourly if events expire.
+     */
     public Source<EventEnvelope<EntityEvent>, NotUsed> eventsByEntityId(
             EntityTypeKey<?> typeKey, String entityId, EventOffset after) {
         return ofEntity(typeKey, entityId, after, true);

@@ -15,7 +15,8 @@ public final class EventsGoneException extends RuntimeException {
 
     /**
      * Returns the offset after which all retained events follow. For a stream of several groups, the other groups keep
-     * the offsets that the stream started with, so their events are delivered again.
+     * the offsets that the stream started with, so their events are delivered again. The stream fails once for each gap, which is usually
+     * once for each group.
      */
     public EventOffset oldest() {
         return EventOffset.parse(oldest);

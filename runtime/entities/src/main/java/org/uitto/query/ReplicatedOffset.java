@@ -15,6 +15,9 @@ import org.uitto.events.EventOffset;
 /**
  * The offset of a query: an {@link EventOffset} for each entity type or replicated actor that the query has read. It is
  * valid on every node, and Pekko Projections can store it. Immutable.
+ *
+ * <p>Its serializer has the id -7. If one of yours has that id, set
+ * {@code pekko.actor.serialization-identifiers."org.uitto.query.OffsetSerializer"} to a number from 41 to 99 before you store an offset.
  */
 public final class ReplicatedOffset extends Offset {
     /** The offset before the first event. */

@@ -27,6 +27,10 @@ import scala.Option;
  *
  * <p>An instance runs only while its node holds a lease, and is stopped before the lease can expire. The leases are
  * stored by the members, so a majority of them must call {@code init} or enable {@link Leases}.
+ *
+ * <p>To change the number of instances, stop the process on all nodes first; some may not run while nodes disagree about it.
+ * {@code ProjectionManagement} reaches a projection from every actor system that has called {@link #get}, or with
+ * {@code pekko.actor.provider = cluster} from those in Pekko's cluster.
  */
 public final class ShardedDaemonProcess implements Extension {
     static final String LEASE_PREFIX = "uitto-daemon/";

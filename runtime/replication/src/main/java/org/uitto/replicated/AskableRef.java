@@ -21,7 +21,14 @@ public interface AskableRef<Command> extends RecipientRef<Command> {
      */
     <Reply> CompletionStage<Reply> ask(Function<ActorRef<Reply>, Command> command, Duration timeout);
 
-    /** Like {@link #ask}, but unwraps a {@link StatusReply}: an error reply fails the result with a {@link StatusReply.ErrorMessage}. */
+    /**
+     * Like {@link #ask}, but unwraps a {@link StatusReply}: an error reply fails the result with a {@link StatusReply.ErrorMessage}.
+     *
+     * <p>The error may instead be your own exception, which needs no serializer. A caller on another node gets its class, message, causes
+     * and fields, but no stack trace. It gets Pekko's {@code ThrowableNotSerializableException} if it lacks the class; if a field is
+     * neither transient, nor serializable, nor an enum or a record of such values; or if the reply is told after the handler has returned,
+     * and the command has no idempotency key.
+     */
     <Reply> CompletionStage<Reply> askWithStatus(
             Function<ActorRef<StatusReply<Reply>>, Command> command, Duration timeout);
 }

@@ -31,7 +31,10 @@ public class EffectFactory<Event, State> {
         return new Effect<>(List.copyOf(events), List.of());
     }
 
-    /** Persists nothing. Side effects still wait until everything that the handler saw is committed. */
+    /**
+     * Persists nothing. Side effects still wait until everything that the handler saw is committed. With {@code thenRun}, it writes a log
+     * entry, so answer a read with {@link #reply}.
+     */
     public Effect<Event, State> none() {
         return none;
     }

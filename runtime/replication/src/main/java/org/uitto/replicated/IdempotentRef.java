@@ -25,6 +25,28 @@ import org.uitto.replicated.internal.effect.KeyedCommand;
  * A reference that sends commands with one idempotency key; see {@code EntityRef.withIdempotencyKey} and {@code Raft.withIdempotencyKey}. For
  * {@code uitto.idempotency.expire-after}, a repeat of the command from any process gets the first reply and has no effect. Another command fails with
  * {@link ReplicationException.IdempotencyKeyReused}. Each entity or single actor has its own keys. Immutable, and not serializable.
+ *
+ * <p>What a repeat gets depends on the first command:
+ *
+ * <ul>
+ *   <li>If it has replied, even with an error, the repeat gets that reply. If it is in progress, the repeat waits for it.
+ *   <li>If it was rejected, or has timed out and not reached the leader, the repeat is handled as a new command. The first then has no
+ *       effect, unless the repeat fails with {@code NotLeader} or {@code Overloaded}, or cannot be serialized.
+ *   <li>If it is stashed, the repeat goes to the handler too. The one that is handled first takes effect, and both get its reply. A
+ *       rejected repeat fails with {@code UnknownOutcome}.
+ *   <li>If it has stored events or messages but no reply, the repeat fails with {@code AlreadyHandled}; if it has stored nothing and sent
+ *       no reply, with {@code UnknownOutcome}. A reply from {@code thenRun} is lost if the leader fails before storing it, or if the
+ *       {@code replyTo} was serialized meanwhile; repeats then time out for a minute.
+ * </ul>
+ *
+ * <p>Commands are compared by their classes and values. An {@code ActorRef} does not count, but an {@code EntityRef} does. The order in a
+ * set or a map counts only if the field has an ordered type, or is a {@code Collection} that holds an ordered set. A repeat is recognized
+ * after fields are reordered, after a rename with {@code @Formerly} or an explicit Kryo id, and with an added field that has its default.
+ * It is refused after a field with a value is removed, a constructor or a migration fills a field, a former name or an id is dropped or
+ * reused, or null replaces an {@code Optional}.
+ *
+ * <p>The key stores only hashes of the command, salted with the key. With a random key, the files therefore allow no search for a password.
+ * A stashed command is stored in full until it is handled.
  */
 public final class IdempotentRef<Command> implements AskableRef<Command>, InternalRecipientRef<Command> {
     private static final int MAX_KEY_LENGTH = 255;
@@ -58,6 +80,8 @@ public final class IdempotentRef<Command> implements AskableRef<Command>, Intern
 
     /**
      * Returns a reference whose commands are compared by {@code fingerprint} alone, so that a repeat is recognized after any class change.
+     * If only one of two different commands has a fingerprint, the second fails with {@code UnknownOutcome}. In Scala, call
+     * {@code withIdempotencyKeyAndFingerprint}.
      *
      * @param fingerprint text of any length that is equal only for repeats, such as the method, path and body of an HTTP request, or their hash
      * @throws IllegalArgumentException if it is empty

@@ -61,12 +61,18 @@ public abstract class PersistentBehavior<Command, Event, State> extends Replicat
         return NoOpEventAdapter.instance();
     }
 
-    /** Returns the adapter between the state and its form in snapshots and passivated entities. Called once. */
+    /**
+     * Returns the adapter between the state and its form in snapshots and passivated entities. Called once. Its {@code toJournal} runs
+     * after every event, so keep that cheap.
+     */
     public SnapshotAdapter<State> snapshotAdapter() {
         return NoOpSnapshotAdapter.instance();
     }
 
-    /** Returns the maximum number of stashed commands; empty for {@code pekko.persistence.typed.stash-capacity}. */
+    /**
+     * Returns the maximum number of stashed commands; empty for {@code pekko.persistence.typed.stash-capacity}. Messages to
+     * {@code getSelf()} are counted separately.
+     */
     public Optional<Integer> stashCapacity() {
         return Optional.empty();
     }

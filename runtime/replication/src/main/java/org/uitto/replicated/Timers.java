@@ -17,6 +17,11 @@ import org.uitto.text.internal.Durations;
  * <p>Each timer has a key, and a later timer replaces an earlier one with the same key. Timers of {@linkplain
  * org.uitto.entity entities} are identified by the class and the {@code toString} of their keys, so a timer whose key
  * prints differently on another node restarts after a leader change.
+ *
+ * <p>An entity's deadlines are stored in the log, so they also fire while it is passivated, and each firing of {@link #every} writes an
+ * entry. It has no timers before its first event or while its state is null, and a changed {@code timers} method applies from its next
+ * event or rebuild. A stashed {@link #at} timer is handled once, if the state still has it; {@code every} is handled once for each stashed
+ * firing, of which only serializable ones survive a failover.
  */
 public final class Timers<Command> {
     private static final Timers<?> NONE = new Timers<>(null, "", null);
@@ -41,7 +46,7 @@ public final class Timers<Command> {
     /**
      * Adds a timer that sends {@code command} at {@code time} by the leader's clock, or as soon afterwards as there is
      * a leader. The command is repeated every few seconds until the state no longer has this timer, so a deadline
-     * survives a leader failure or a failing handler.
+     * survives a leader failure or a failing handler. The pause doubles from 1 s to 16 s, and for an entity grows to an hour.
      *
      * @param key identifies the timer; must implement {@code equals}, like a string or a record
      */

@@ -45,6 +45,10 @@ import org.uitto.testkit.internal.world.SimulationFailure;
  *
  * <p>Instances are immutable; each method returns a new kit. Serialization is configured by {@code uitto.kryo} and
  * {@code pekko.actor} in {@code application.conf} on the class path; nothing else in that file is read.
+ *
+ * <p>Simulated nodes have short timeouts and small limits of their own; a command without a reply fails after 2 s. Their clocks start in
+ * 1970, so give a behavior with deadlines a {@code Clock} that is fixed at that time. A run whose handlers read the real clock or use
+ * random numbers cannot be replayed.
  */
 public final class ReplicatedTestKit<Command, Event, State> {
     private static final List<String> SERIALIZATION = List.of(
@@ -82,7 +86,8 @@ public final class ReplicatedTestKit<Command, Event, State> {
     }
 
     /**
-     * Like {@link #of}, for a behavior that needs its actor system, such as that of {@code Entity.hostBehavior}.
+     * Like {@link #of}, for a behavior that needs its actor system, such as that of {@code Entity.hostBehavior}. For entities, wrap each
+     * command in a {@code ShardingEnvelope}, and give {@code Models.sequential} a function that returns its {@code entityId()}.
      *
      * @param factory creates a new behavior for each replica
      */
@@ -208,7 +213,7 @@ public final class ReplicatedTestKit<Command, Event, State> {
 
     /**
      * Runs all seeds sequentially on the calling thread, and prints a summary line on success. The simulated nodes log
-     * nothing.
+     * nothing. {@code -Duitto.simulation.log=true} changes that.
      *
      * @param semantics the model that the clients' history must match
      * @throws TestKitFailure for the first failing seed, after shrinking its run
@@ -220,6 +225,9 @@ public final class ReplicatedTestKit<Command, Event, State> {
     /**
      * Replays one seed or a shrunk run exactly. The whole cluster runs on the calling thread in virtual time, so a
      * breakpoint in a handler stops everything and nothing times out.
+     *
+     * <p>Another version of Uitto or Pekko can give a seed another run. So can the id of the test's thread, if a node has more than four
+     * groups; start the test in the same way and with the same JDK then.
      *
      * @param token a seed, or the result of {@link TestKitFailure#token}
      * @return the sequence diagram of the run, if it passes

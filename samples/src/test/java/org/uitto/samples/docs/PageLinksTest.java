@@ -120,6 +120,8 @@ class PageLinksTest {
                 "samples/redis",
                 "samples/etcd",
                 "runtime/server",
+                "samples/spring-boot",
+                "samples/conduit",
                 "samples/examples")) {
             try (Stream<Path> files = Files.list(TOP.resolve(folder))) {
                 files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);

@@ -25,6 +25,9 @@ import scala.jdk.javaapi.CollectionConverters;
  * <p>An import is idempotent, and can be run again after an interruption or while the old application is still running:
  * each run resumes at the first event that an entity lacks. An entity that has persisted an event of its own accepts no
  * further imported events.
+ *
+ * <p>The importer holds all entity ids in memory, and queries the old journal once for each in every run. Each node keeps about 50 bytes
+ * for each imported entity. Events that are made from one old event share its sequence number.
  */
 public final class EntityImport {
     private static final Logger LOG = LoggerFactory.getLogger(EntityImport.class);
@@ -61,7 +64,9 @@ public final class EntityImport {
 
     /**
      * Like {@link #of}, for the entities of a {@code DurableStateBehavior}. Each gets its latest state and revision. The methods
-     * for snapshots apply to the states; those for events throw an {@link IllegalStateException}.
+     * for snapshots apply to the states; those for events throw an {@link IllegalStateException}. Each state appears as one event. If an
+     * imported state has disappeared from JDBC, its entity is skipped and not deleted, because the database may be the wrong one; see
+     * {@link #forget}.
      *
      * @param stateStore the id of the durable state store plugin, such as {@code jdbc-durable-state-store} or
      *     {@code uitto.journal.state}
@@ -120,7 +125,10 @@ public final class EntityImport {
         return with(changed -> changed.snapshotTranslation = translation);
     }
 
-    /** Loads snapshots from {@code plugin} instead of the one in {@code pekko.persistence.snapshot-store.plugin}. */
+    /**
+     * Loads snapshots from {@code plugin} instead of the one in {@code pekko.persistence.snapshot-store.plugin}. A snapshot must not exceed
+     * the size of a command.
+     */
     public EntityImport withSnapshotStore(String plugin) {
         requireEvents("withSnapshotStore");
         return with(changed -> changed.snapshotStore = plugin);
@@ -136,7 +144,9 @@ public final class EntityImport {
     }
 
     /**
-     * Imports these entities in addition to those that the read journal lists. Together they count as the complete list. A journal other than JDBC or the embedded one needs this or {@link #withExpectedCount}, because it may not list an entity whose events were all deleted.
+     * Imports these entities in addition to those that the read journal lists. Together they count as the complete list. A journal other
+     * than JDBC or the embedded one needs this or {@link #withExpectedCount}, because it may not list an entity whose events were all
+     * deleted. If the old application deletes no events, pass an empty list.
      *
      * @param entityIds without the prefix of the persistence ids
      */
@@ -184,7 +194,7 @@ public final class EntityImport {
     }
 
     /**
-     * Imports the events that the journal currently has. The old application may keep running.
+     * Imports the events that the journal currently has. The old application may keep running. It waits up to 2 minutes for the cluster.
      *
      * @return the outcome; fails if the journal, the snapshot store or the cluster is unavailable, or an event's class
      *     cannot be serialized. A failed run can be retried
@@ -219,7 +229,8 @@ public final class EntityImport {
 
     /**
      * Deletes an entity, so that the next run imports it again from its first event. Use it if the entity persisted an
-     * event of its own too early, or if its events were translated incorrectly.
+     * event of its own too early, or if its events were translated incorrectly. The earlier events stay in the streams unless you erase the
+     * entity first. An entity that is deleted in any other way is not imported again.
      */
     public CompletionStage<Done> forget(String entityId) {
         return unwrapFailure(ImportTarget.of(system, typeKey).thenCompose(target -> target.forget(entityId)));

@@ -41,6 +41,10 @@ import org.uitto.replicated.ReplicationException;
  * <p>A call fails with a {@link ReplicationException}, which is {@link ReplicationException.UnknownOutcome} after its timeout. An id has 1 to 1,000
  * characters; any other causes an {@link InvalidArgumentException}. A write stores the value at its call: mutable records are copied.
  *
+ * <p>During a rollout, a call fails if the caller or the leader refuses the other's value. An update also fails whenever the two read a
+ * record differently, if its class reuses a field's former name, or has parts other than non-generic records, sealed interfaces, enums, and
+ * the JDK's values and typed collections.
+ *
  * @param <T> the record class
  */
 public final class Records<T> {
@@ -108,6 +112,10 @@ public final class Records<T> {
     /**
      * Returns a copy for one write to a record, which takes effect once however often it is repeated; see {@link EntityRef#withIdempotencyKey}. The
      * repeat of a stored update calls its function with the same value as before, only to compare: it must not return another result. Reads ignore the key.
+     *
+     * <p>Another result causes {@code IdempotencyKeyReused}, and an exception is ignored. For that comparison, the key stores the old
+     * record too. An update or a {@code put} that its function or a unique key refuses leaves the key unused, and no call with that key
+     * that has ended before takes effect.
      */
     public Records<T> withIdempotencyKey(String key) {
         return with(new Options(options.timeout(), options.executor(), Optional.of(key), Optional.empty()));
@@ -150,6 +158,10 @@ public final class Records<T> {
      * Reads the records of all rows that a query selects, by id and in its order. A record with several rows has the place of the first. It sees
      * one moment of each group. The result must fit in memory and in the timeout.
      *
+     * <p>It reads at the level of the query, and finds the end of a {@code skip} first. A result of more than 1,000 records or 128 KiB
+     * comes from a state that the replica holds, and starts again if that is released. A record that cannot be read fails it with
+     * {@code Rejected}.
+     *
      * @throws IllegalArgumentException if the view belongs to another type
      */
     public CompletionStage<Map<String, T>> list(ViewQuery<?> query) {
@@ -186,7 +198,9 @@ public final class Records<T> {
     }
 
     /**
-     * Replaces a record atomically with the result of a function, and returns that; empty if the id has no record.
+     * Replaces a record atomically with the result of a function, and returns that; empty if the id has no record. It takes two round
+     * trips, and replicates the whole record. It compares a hash of the serialized record, so it also notices a repair, and a record that
+     * was deleted and created again.
      *
      * @param change runs in this process, and again whenever the record has changed meanwhile. So it must have no side effects, and must not
      *     block. If it throws, the call fails with that exception and has no effect
@@ -226,7 +240,8 @@ public final class Records<T> {
 
     /**
      * Deletes a record, and returns whether it existed. Its id can be used again. For a table, it applies the {@code onDelete} of each
-     * reference in the same transaction, and fails with an {@link IllegalStateException} if that would have more than 1,000 writes.
+     * reference in the same transaction, and fails with an {@link IllegalStateException} if that would have more than 1,000 writes. Such a
+     * deletion is a procedure, so wait for it before you write the record again.
      */
     public CompletionStage<Boolean> delete(String id) {
         requireNoTransaction();
@@ -239,6 +254,14 @@ public final class Records<T> {
     /**
      * Like {@link #delete}, for a cascade of any size. It is not atomic: it deletes the children before their parents, in many
      * transactions, each with the timeout. It never leaves an orphan. If it fails, repeat it.
+     *
+     * <ul>
+     *   <li>It first looks for a {@code RESTRICT} at any depth, and then deletes nothing. One that is written later stops it midway.
+     *   <li>It spares a record that has got another parent meanwhile, and checks at least the nearest 100 ancestors for that.
+     *   <li>It keeps the ids in memory, except for cleared records, and for tables without children and without a {@code RESTRICT} of their
+     *       own.
+     *   <li>Records in a cycle go in one transaction, which has room for about 200. A longer cycle is refused before any deletion.
+     * </ul>
      *
      * @throws InvalidArgumentException if this instance has an idempotency key
      */

@@ -17,6 +17,11 @@ import org.uitto.replicated.InvalidArgumentException;
  * Generates numeric ids, on any node or client. No two calls for one name get the same number. Each instance reserves {@value #BLOCK_SIZE} numbers
  * at a time, so the numbers have gaps, and those of different instances are not in the order of their calls. Every node must initialize
  * {@link #entity()}. Thread-safe; share one instance for each name.
+ *
+ * <p>A restore or a recovery can take a sequence further back than other types, so each then continues at the time in microseconds since
+ * 1970, also one that is first used later. Two restores of one backup thus repeat no number, unless a clock is behind or a sequence
+ * averages a million numbers a second. A sequence that is above that time, or within {@link #SKIPPED_BY_RESTORE} of it, adds a multiple of
+ * 2<sup>53</sup>. The type then cannot be split. If a partial backup lacks the type, pass a first number above every id in use.
  */
 public final class Sequence {
     /** The number of ids that one write reserves. */

@@ -114,6 +114,10 @@ public interface Transaction extends Writes {
      * Streams all records of a type by id, in no useful order. Only a procedure that is passed to
      * {@link Transactions#read} can stream. It then runs on another thread, from one moment of the log, without a limit
      * on the number of its reads. It cannot use {@link #read} or {@link #find}. Consume the stream before it returns.
+     *
+     * <p>What the procedure keeps must fit on the node's heap. A failed entity, an erasure or a full heap fails it with {@code Rejected},
+     * and the timeout with {@code NotLeader}. Cancelling its result ends it. If its node stops, it starts again on another. A node runs
+     * four at a time, and further ones are retried.
      */
     default <T> Stream<Map.Entry<String, T>> stream(EntityTypeKey<RecordCommand<T>> type) {
         throw new UnsupportedOperationException("stream");

@@ -98,6 +98,16 @@ public final class Transactions {
      * result, which must be serializable, and its function is not called. A refused transaction stores no key,
      * but keeps the calls with that key that have ended before it from taking effect.
      *
+     * <p>The key stores what the function has returned, or the reply of a {@link Pending}; if a later release cannot read that, the repeat
+     * fails with {@code AlreadyHandled}. A repeat must use the same method and class of procedure, which {@code @Formerly} or an explicit
+     * Kryo id preserves. {@code NotLeader} and {@code Overloaded} do not keep an earlier call from taking effect.
+     *
+     * <p>The lookup of the key costs a round trip, except for a procedure in the only log, and another one after a type has moved out of a
+     * log. After {@link #in}, a repeat must name the same log.
+     *
+     * <p>A result takes about 45 bytes for each entity whose erasure would drop it. One with more than 1,000 takes none, and any erasure in
+     * its log drops it. The reply of a {@code Pending} is dropped only with its own entity, and null never.
+     *
      * @param owner who has chosen the key, such as the authenticated user or tenant, or the name of a job. Each owner has its own keys, once the log has protocol version 9
      * @param key 1 to 255 characters, which no other transaction of this owner has in the cluster or, after {@link #in}, in that log
      * @param fingerprint text that is equal only for repeats, such as the path and body of a request. Another one, or a procedure of another
@@ -180,6 +190,9 @@ public final class Transactions {
      * has no conflicts. It sees everything that was acknowledged before the call, but is not ordered with other
      * requests that are in flight.
      *
+     * <p>It waits while an entity that it writes, or reads with {@link Transaction#read}, is busy. If it needs an index that is being
+     * built, it is retried until the timeout, and then fails with {@code ViewUnavailable}.
+     *
      * @throws InvalidArgumentException for a lambda, an anonymous class or a field that is not serializable
      */
     public <R> CompletionStage<R> call(Procedure<R> procedure) {
@@ -194,7 +207,7 @@ public final class Transactions {
 
     /**
      * Runs a procedure that writes nothing on the nearest replica, without blocking. It sees one moment of the log,
-     * which is as fresh as {@code level}.
+     * which is as fresh as {@code level}. The first use of an entity type by this process needs the leader.
      *
      * @throws InvalidArgumentException as {@link #call} does, or if this instance has an idempotency key
      */
@@ -217,6 +230,14 @@ public final class Transactions {
      * The stream fails as a {@link #read} does, for a null result, and if its process loses the log's leader; see
      * {@code docs/guide/live-queries.md}.
      *
+     * <p>It also fails with an {@code IllegalStateException} if the procedure reads neither an entity nor the time, and with
+     * {@code NotLeader} if its reads time out for a minute. It fails with {@code Overloaded} beyond {@code uitto.watch.max-queries}, or if
+     * it is new while its replica's heap is full; other overload only delays results.
+     *
+     * <p>A slow subscriber causes no runs. A run delays no writes, unless it uses {@code find} or {@code read}. After one of more than 30
+     * ms, the query pauses for as long, and it delays only the queries of its class. It is read once a second if its replica lacks the
+     * class, or the log lacks protocol version 9.
+     *
      * @throws InvalidArgumentException as {@link #read} does
      */
     public <R> Source<R, NotUsed> watch(Procedure<R> procedure) {
@@ -228,7 +249,8 @@ public final class Transactions {
     }
 
     /**
-     * Commits commands, without blocking. It has no reads, and so no conflicts.
+     * Commits commands, without blocking. It has no reads, and so no conflicts. While the leader loads its entities from disk, all later
+     * requests of this process to the log wait, as they do for {@link #run}.
      *
      * @param function is called once, on this thread. With an idempotency key, it is called on another after the key was looked up, and must not block
      * @return the reply of the write that the function has returned
@@ -248,6 +270,21 @@ public final class Transactions {
 
     /**
      * Runs a function that reads and writes, commits its writes, and returns its result. It blocks, so do not call it in an actor. A handler is refused.
+     *
+     * <p>An attempt conflicts if a record, a reply or the owner of a unique key has changed, or an entity that was in the result of a query
+     * or now has a row in its range. Replies are compared in serialized form, so one that contains the time always conflicts. Reads outside
+     * the transaction are not checked, and it may use a {@code Sequence}.
+     *
+     * <ul>
+     *   <li>Queries are linearizable. A limit shortens the protected range, except with {@code prefixes}, and a page protects the earlier
+     *       pages too.
+     *   <li>A query also conflicts after a change of leader, an erasure in its type or about 50,000 changes of it, and may after a minute.
+     *   <li>Beyond 50,000 prefixes and entities, or if the leader lacks the view, a query protects its whole type.
+     * </ul>
+     *
+     * <p>An attempt may see values from different moments, but then it neither commits, nor returns, nor throws. If these form a cycle, its
+     * reads are checked after 128 repeats. After a conflict, the calls of one process take turns for that entity, and from the fourth they
+     * pause for 1 to 50 ms.
      *
      * @param function runs again if something that it has read has changed, so it must have no side effects. Its exception is thrown only if its reads still hold
      * @throws org.uitto.replicated.ReplicationException.Conflict if that happens until the timeout

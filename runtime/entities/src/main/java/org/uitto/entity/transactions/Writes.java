@@ -16,13 +16,19 @@ import org.uitto.replicated.ReplicationException;
  *
  * <p>Each write must <em>agree</em>: its handler persists, uses {@code thenSend}, or replies with {@code StatusReply.success}, and does not reply with {@code StatusReply.error}.
  * Otherwise the transaction fails with {@link ReplicationException.Refused}.
+ *
+ * <p>Timers, unique keys and {@code thenSend} messages are committed with the events. {@code thenRun} runs after the commit, but a reply
+ * from it is dropped. Do not modify a command that you have passed.
  */
 @DoNotInherit
 public interface Writes {
     /** The maximum number of writes in a transaction, and also that of its reads. */
     int MAX_STEPS = 1_000;
 
-    /** Adds a command whose handler replies in its effect, with {@code reply} or {@code thenReply}. */
+    /**
+     * Adds a command whose handler replies in its effect, with {@code reply} or {@code thenReply}. Java infers the reply's type only for
+     * the write that you return; otherwise declare the parameter of the lambda.
+     */
     <Command, Reply> Pending<Reply> write(EntityRef<Command> entity, Function<ActorRef<Reply>, Command> command);
 
     /** Adds a command without a reply. */
@@ -37,6 +43,12 @@ public interface Writes {
      *
      * <p>Its fields are stored, and follow the rules for stored classes. Pass only ids in them and in the name.
      * Erasing an entity that this transaction writes discards the call.
+     *
+     * <p>The call counts as a write. The calls of a transaction, times the entities that it writes, may be at most 10,000. If it uses no
+     * entity type, the cluster must have one log, or {@link Transactions#in} must name it.
+     *
+     * <p>The leader's clock decides, in milliseconds. Calls start in the order of their times, but may overtake one that waits or has
+     * failed. A past time is due at once, but a call that schedules its own name again follows those that are due already.
      *
      * @param name 1 to 1,000 characters
      */

@@ -30,6 +30,20 @@ import org.uitto.query.internal.EventQueries;
  * The read journal of replicated actors and entities. Without a {@code PersistenceId} of its own, an entity has
  * {@code "TypeName|entityId"} and an actor has its name. Offsets are {@link org.uitto.query.ReplicatedOffset}s, and the streams fail like those of
  * {@link org.uitto.events.Events}. Thread-safe.
+ *
+ * <ul>
+ *   <li>{@code eventsByTag} reads all groups of the types that have tags, and {@code persistenceIds} the state of each group. Both cover
+ *       the types that this actor system has initialized or lists in {@code uitto.query.entity-types}, fail if there are none, and omit
+ *       single actors.
+ *   <li>{@code eventsBySlices} reads the groups that own or have owned the slices, or all groups for persistence ids of another form. It
+ *       fails if the ids of two types start with the same name.
+ *   <li>If persistence ids do not end with the entity id, {@code eventsByPersistenceId} and {@code persistenceIds} read all events of the
+ *       type, and the latter includes deleted entities.
+ *   <li>Deletions are not reported. If an entity is created again, its sequence numbers repeat, and {@code loadEnvelope} and
+ *       {@code timestampOf} use the older event.
+ * </ul>
+ *
+ * <p>No query polls. One for an actor or a type that does not exist times out. Each state of a {@code DurableStateBehavior} is an event.
  */
 public final class ReplicatedReadJournal
         implements CurrentEventsByPersistenceIdQuery,

@@ -220,7 +220,10 @@ public final class EntityRun {
         return await(submit(typeKey, entityId, command));
     }
 
-    /** Starts to move the slices from {@code firstSlice} to the end of their group into a new group. A fault may cancel the split, which fails the result. */
+    /**
+     * Starts to move the slices from {@code firstSlice} to the end of their group into a new group. A fault may cancel the split, which
+     * fails the result. The type needs groups of its own, from {@code application.conf} or {@link EntityTestKit#config}.
+     */
     public CompletionStage<EntityGroup> split(EntityTypeKey<?> typeKey, int firstSlice) {
         return cluster.typeOnRunningNode(typeKey).split(firstSlice, LIMIT.dividedBy(2));
     }

@@ -32,7 +32,11 @@ import org.uitto.replicated.SentMessage;
  * <p>The results of {@code pipeToSelf} and {@code ask} are handled before the next command or {@link #getState()}, and while the kit waits for a reply.
  *
  * <p>Commands, events, states and replies must pass the serialization checks of a node, with the configuration of the actor
- * system. Otherwise the method that encounters them throws an {@link IllegalArgumentException}.
+ * system. Otherwise the method that encounters them throws an {@link IllegalArgumentException}. Unlike in Pekko's kit, they are compared
+ * with their copies field by field.
+ *
+ * <p>Send the commands of {@code timers(state)} with {@code runCommand}. {@code stop()} has no effect, and a deletion keeps the behavior's
+ * instance; call {@link #restart} for their signals.
  */
 public final class EventSourcedBehaviorTestKit<Command, Event, State> {
     private final Behavior<Command> behavior;
@@ -54,7 +58,11 @@ public final class EventSourcedBehaviorTestKit<Command, Event, State> {
         this.entity = new InMemoryEntity<>(first, verifier, journal);
     }
 
-    /** Returns the configuration for a test's actor system. It selects an in-memory journal, so a test can also spawn the behavior. */
+    /**
+     * Returns the configuration for a test's actor system. It selects an in-memory journal, so a test can also spawn the behavior. That
+     * needs a behavior without {@code timers(state)}, and a persistence id for each test, because Pekko's {@code PersistenceTestKit} cannot
+     * clear its events. It accepts calls that a node would refuse.
+     */
     public static Config config() {
         return ConfigFactory.parseMap(Map.of(InMemorySpawner.JOURNAL_PLUGIN, InMemorySpawner.IN_MEMORY_JOURNAL));
     }

@@ -1,4 +1,4 @@
-/** The HTTP API of Conduit; see {@code docs/guide/from-sql.md}. */
+/** The HTTP API of Conduit; see {@code samples/conduit/README.md}. */
 @NullMarked
 package org.uitto.samples.conduit;
 

@@ -27,7 +27,7 @@ import org.uitto.testkit.ReplicatedTestKit;
 import org.uitto.testkit.entity.EntityTestKit;
 
 /**
- * The accounts, in the synchronous test kit and on simulated nodes. docs/guide/entities.md quotes parts of this class.
+ * The accounts, in the synchronous test kit and on simulated nodes. docs/guide/testing.md quotes parts of this class.
  */
 class AccountsTest {
     private static ReplicatedTestKit<EntityCommand<Command>, EntityEvent, Entities> accounts() {

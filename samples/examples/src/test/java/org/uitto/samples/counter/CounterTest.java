@@ -18,10 +18,7 @@ import org.uitto.testkit.SequentialModel;
 import org.uitto.testkit.Story;
 import org.uitto.testkit.TestKitReport;
 
-/**
- * The counter on simulated clusters. docs/guide/testing.md quotes parts of this class, and {@code PageCodeTest} checks
- * the quotes.
- */
+/** The counter on simulated clusters. */
 class CounterTest {
     private static ReplicatedTestKit<Command, Added, Value> counter() {
         return ReplicatedTestKit.of("counter", Counter::new)

@@ -208,7 +208,7 @@ public final class EntityActor<Command> {
             throw new UnsupportedOperationException(
                     "Entity " + entityId + " cannot watch " + other
                             + ", which belongs to an ask, a message adapter or a stream in another actor system."
-                            + " Watch an actor, or set pekko.remote.use-unsafe-remote-features-outside-cluster = on in both systems; see docs/guide/entities.md.");
+                            + " Watch an actor, or set pekko.remote.use-unsafe-remote-features-outside-cluster = on in both systems; see docs/reference/entities.md.");
         }
         Optional<Object> earlier = start().watched.putIfAbsent(other, message);
         if (earlier != null && !earlier.equals(message)) {

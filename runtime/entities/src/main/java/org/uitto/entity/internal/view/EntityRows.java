@@ -3,6 +3,7 @@ package org.uitto.entity.internal.view;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.RestingValue;
 
 /**
@@ -10,7 +11,6 @@ import org.uitto.kryo.RestingValue;
  *
  * @param keys in ascending order; see {@link ViewKeys}
  * @param exceededLimit which limit the rows of a view exceed, in words; null if none
- * @param isOfStoredForm whether the functions have got a deserialized copy of the state
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 public record EntityRows(
@@ -18,10 +18,33 @@ public record EntityRows(
         byte[][] keys,
         RestingValue[] values,
         @Nullable String exceededLimit,
-        boolean isOfStoredForm) {
-    public static final EntityRows NONE = new EntityRows(0, new byte[0][], new RestingValue[0], null, false);
+        Origin origin) {
+    /** The form of the state that the functions have got. */
+    public enum Origin {
+        /** A deserialized copy. */
+        STORED_FORM,
+        /** The value of a plain record, which equals such a copy if Kryo serializes it; see {@link LosslessClasses}. */
+        LOSSLESS_VALUE,
+        OTHER
+    }
+
+    public static final EntityRows NONE = new EntityRows(0, new byte[0][], new RestingValue[0], null, Origin.OTHER);
 
     private static final int OVERHEAD_BYTES_PER_ROW = 200;
+
+    public boolean isOfStoredForm() {
+        return origin == Origin.STORED_FORM;
+    }
+
+    /** Returns whether these are the rows that the functions return for a deserialized copy of their {@code state}. A failure may have passed. */
+    public boolean standsFor(RestingValue state, KryoCodec codec) {
+        for (byte[] key : keys) {
+            if (ViewKeys.isFailure(key)) {
+                return false;
+            }
+        }
+        return isOfStoredForm() || (origin == Origin.LOSSLESS_VALUE && state.isCanonical(codec));
+    }
 
     /** Returns the index of the row with an equal key; negative if there is none. */
     public int indexOf(byte[] key) {

@@ -13,6 +13,7 @@ import org.slf4j.LoggerFactory;
 import org.uitto.entity.Key;
 import org.uitto.entity.View;
 import org.uitto.entity.ViewRow;
+import org.uitto.entity.internal.view.EntityRows.Origin;
 import org.uitto.entity.internal.view.ViewKeys.Kind;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.KryoCodec;
@@ -43,6 +44,7 @@ public final class ViewFunctions {
     private final int[] order;
 
     private final KryoCodec codec;
+    private final LosslessClasses lossless;
     private final Function<String, ReplicatedBehavior<?, ?, ?>> behaviors;
     private final AtomicInteger loggedCount = new AtomicInteger();
 
@@ -57,6 +59,7 @@ public final class ViewFunctions {
                 .mapToInt(i -> i)
                 .toArray();
         this.codec = codec;
+        this.lossless = new LosslessClasses(codec);
         this.behaviors = behaviors;
     }
 
@@ -78,7 +81,14 @@ public final class ViewFunctions {
      * @param withState calls a function with a state whose changes no other call sees
      */
     public EntityRows rowsOf(String entityId, Function<Function<Object, Object>, Object> withState) {
-        return collect(entityId, withState).result(false);
+        return collect(entityId, withState).result(Origin.OTHER);
+    }
+
+    /** Like {@link #rowsOf}, for a plain record, whose state is its value and is stored without an adapter. */
+    public EntityRows rowsOfRecord(
+            String entityId, Class<?> valueClass, Function<Function<Object, Object>, Object> withState) {
+        return collect(entityId, withState)
+                .result(lossless.contains(valueClass) ? Origin.LOSSLESS_VALUE : Origin.OTHER);
     }
 
     @SuppressWarnings("unchecked") // A function throws a ClassCastException for another state.
@@ -120,7 +130,7 @@ public final class ViewFunctions {
             return failed(entityId, "its state cannot be loaded: " + ApplicationExceptionPolicy.describe(e));
         }
         return collect(entityId, function -> function.apply(copies.removeFirst()))
-                .result(true);
+                .result(Origin.STORED_FORM);
     }
 
     /** Returns the rows of an entity whose state is unknown. */
@@ -129,7 +139,7 @@ public final class ViewFunctions {
         for (int i : order) {
             rows.addFailure(keys.get(i), reason);
         }
-        return rows.result(false);
+        return rows.result(Origin.OTHER);
     }
 
     /** Returns the rows of a state as a query would, for a test kit. Throws if they would disable the view. */
@@ -223,7 +233,7 @@ public final class ViewFunctions {
             rowKeys.add(view.rowKey(Kind.FAILURE, new byte[0], entityId, 0));
         }
 
-        EntityRows result(boolean isOfStoredForm) {
+        EntityRows result(Origin origin) {
             return rowKeys.isEmpty()
                     ? EntityRows.NONE
                     : new EntityRows(
@@ -231,7 +241,7 @@ public final class ViewFunctions {
                             rowKeys.toArray(byte[][]::new),
                             values.toArray(RestingValue[]::new),
                             exceededLimit,
-                            isOfStoredForm);
+                            origin);
         }
     }
 

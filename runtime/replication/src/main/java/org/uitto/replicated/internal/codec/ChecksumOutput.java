@@ -76,6 +76,7 @@ public final class ChecksumOutput extends Output {
         checksum.update(buffer, 0, position);
         total += position;
         position = 0;
+        PausePoint.reach();
     }
 
     /** Unsupported: earlier bytes are discarded, so a serializer cannot seek back to them. */

@@ -2,6 +2,8 @@ package org.uitto.replicated.internal.divergence;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -20,10 +22,18 @@ public final class ComparisonBudget {
     /** The cost of a comparison besides the checksum: a log entry and some messages. */
     private static final long ENTRY_NANOS = Duration.ofMillis(1).toNanos();
 
+    /** While they are paced, all computations of a node together use 1/PACED_SHARE of one core. */
+    private static final int PACED_SHARE = 16;
+
+    /** Further computations continue without a pause, because each occupies a thread for blocking work. */
+    private static final int MAX_PAUSED_THREADS = 4;
+
+    private final Semaphore pausedThreads = new Semaphore(MAX_PAUSED_THREADS);
     private final Duration interval;
     private final Duration idleDelay;
     private final LongSupplier clock;
     private long freeAtNanos;
+    private long pausedUntilNanos;
 
     /**
      * Creates an unused budget.
@@ -38,6 +48,7 @@ public final class ComparisonBudget {
         this.idleDelay = half.isZero() || half.compareTo(MAX_IDLE_DELAY) > 0 ? MAX_IDLE_DELAY : half;
         this.clock = clock;
         this.freeAtNanos = clock.getAsLong();
+        this.pausedUntilNanos = freeAtNanos;
     }
 
     boolean isOff() {
@@ -74,6 +85,24 @@ public final class ComparisonBudget {
         freeAtNanos = now + waitNanos;
         spend(ENTRY_NANOS);
         return Optional.of(Duration.ofNanos(waitNanos));
+    }
+
+    /** Pauses the calling thread after some work; see {@link ComparisonPacer}. */
+    void pauseAfter(long workNanos, LongConsumer sleep) {
+        if (pausedThreads.tryAcquire()) {
+            try {
+                sleep.accept(reservePause(workNanos));
+            } finally {
+                pausedThreads.release();
+            }
+        }
+    }
+
+    private synchronized long reservePause(long workNanos) {
+        long now = clock.getAsLong();
+        long pauseNanos = Math.max(0, pausedUntilNanos - now) + (PACED_SHARE - 1) * workNanos;
+        pausedUntilNanos = now + pauseNanos;
+        return pauseNanos;
     }
 
     /** Charges CPU time to the budget. */

@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -26,6 +28,7 @@ import org.uitto.log.NodeId;
 import org.uitto.log.Payloads;
 import org.uitto.replicated.internal.machine.Slices;
 import org.uitto.replicated.internal.machine.StateStore;
+import org.uitto.replicated.internal.memory.HeapMonitor;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage;
@@ -50,6 +53,10 @@ import org.uitto.store.internal.StoreException;
  * comparison metadata. Each replica that understands it computes the checksum of its state at that entry in the
  * background and reports it to the leader, which sends each its verdict. An idle group is compared again only during
  * a dispute. Not thread-safe.
+ *
+ * <p>The leader marks a comparison as <em>routine</em> unless a replica may be waiting for its verdict. Only that kind
+ * is {@linkplain ComparisonPacer paced}, and only while the state keeps changing. A leader in doubt holds all requests,
+ * so the replicas whose checksums it awaits then finish at full speed.
  */
 public final class StateComparison implements StateComparisonMessage.ComparisonHandler {
     private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(5);
@@ -62,8 +69,15 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
     /** Odd, so that every slice starts a sample in turn, and far from simple fractions, so that consecutive samples overlap little. */
     private static final int SAMPLE_STRIDE = 633;
 
-    /** The replica's state at an entry that asks for a comparison. */
-    private record Sample(long index, Participant proposer, CompletionStage<Supplier<StateChecksum>> checksum) {}
+    /** A computation keeps an old version of the state alive, so it is paced only below this share of the memory limit. */
+    private static final double MAX_PACED_MEMORY = 0.75;
+
+    /** The metadata of an entry that asks for a comparison. */
+    private record Request(Participant proposer, boolean isRoutine) {}
+
+    /** The replica's state at such an entry. */
+    private record Sample(
+            long index, Participant proposer, boolean isRoutine, CompletionStage<Supplier<StateChecksum>> checksum) {}
 
     private final Participant self;
     private final ConsistencyCheckSetup check;
@@ -84,6 +98,11 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
     /** Selects the part of a state on disk that the latest comparison has covered; negative before the first. */
     private int sampleNumber = -1;
 
+    /** Whether the checksum in progress must not pause. Its thread reads this and the next field. */
+    private volatile boolean isUrgent;
+
+    private volatile long changedAtNanos;
+
     private long seenIndex;
     private long seenNoOps;
     private boolean isComputing;
@@ -97,6 +116,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
     private boolean isCheckScheduled;
     private boolean isRepeatScheduled;
     private boolean isProposing;
+    private boolean isVerdictAwaited;
 
     // The latest comparison that this node has proposed.
     private Configuration members = Configuration.UNKNOWN;
@@ -127,6 +147,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
         this.applied = applied;
         this.context = context;
         this.schedule = new ComparisonSchedule(budget.interval(), budget.idleDelay(), budget.nowNanos());
+        this.changedAtNanos = budget.nowNanos() - budget.idleDelay().toNanos();
         if (!budget.isOff()) {
             applied.observe(this::onNoOp);
         }
@@ -153,6 +174,8 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
     public void leadershipGained(long newTerm) {
         term = newTerm;
         isProposing = false;
+        isVerdictAwaited = true;
+        isUrgent = true;
         if (!budget.isOff()) {
             schedule = new ComparisonSchedule(budget.interval(), budget.idleDelay(), budget.nowNanos());
             schedule.onChange(budget.nowNanos());
@@ -171,6 +194,8 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
         if (term > 0 && !budget.isOff()) {
             schedule.expedite(budget.nowNanos());
             scheduleCheck(schedule.nanosUntilDue(budget.nowNanos()));
+            isVerdictAwaited = true;
+            isUrgent = true;
         }
     }
 
@@ -183,9 +208,12 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
         boolean hasChanged = applied.index() - seenIndex > seenNoOps;
         seenIndex = applied.index();
         seenNoOps = 0;
-        if (term > 0 && hasChanged && !budget.isOff()) {
-            schedule.onChange(budget.nowNanos());
-            scheduleCheck();
+        if (hasChanged && !budget.isOff()) {
+            changedAtNanos = budget.nowNanos();
+            if (term > 0) {
+                schedule.onChange(changedAtNanos);
+                scheduleCheck();
+            }
         }
     }
 
@@ -247,6 +275,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
             members = status.configuration();
             schedule.onStarted(budget.nowNanos());
             entry = Optional.of(Payloads.single(EntryKind.NO_OP, metadata()));
+            isVerdictAwaited = false;
         } else if (isProposing && leads) { // The only member is its own majority.
             repair.onVerdict(new ComparisonResult(applied.index(), Verdict.ALIKE, List.of()));
             schedule.onStarted(budget.nowNanos());
@@ -272,10 +301,12 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
         repeatIfDisputed();
     }
 
+    /** Returns the proposer, the sample number (4 bytes), and whether it is routine (1 byte), which Uitto 0.8 neither writes nor reads. */
     private byte[] metadata() {
         Output output = new Output(64, -1);
         StateComparisonCodec.writeParticipant(output, self);
-        applied.diskStore().ifPresent(_ -> output.writeInt(nextSampleNumber()));
+        output.writeInt(applied.diskStore().isPresent() ? nextSampleNumber() : 0);
+        output.writeBoolean(!isVerdictAwaited && hasShownNoDifference());
         return EntryMetadata.NONE
                 .with(EntryMetadata.STATE_COMPARISON, output.toBytes())
                 .toBytes();
@@ -286,9 +317,11 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
         if (sampleNumber < 0) {
             return sampleAfter(Long.hashCode(applied.index()));
         }
-        return repair.error().isEmpty() && (round == null || round.isUnanimous())
-                ? sampleAfter(sampleNumber)
-                : sampleNumber;
+        return hasShownNoDifference() ? sampleAfter(sampleNumber) : sampleNumber;
+    }
+
+    private boolean hasShownNoDifference() {
+        return repair.error().isEmpty() && (round == null || round.isUnanimous());
     }
 
     /** A sample has the slice that was changed last, which finds a faulty handler at once, and further slices in rotation. */
@@ -303,15 +336,15 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
         boolean isNew =
                 applied.index() > recoveredUpTo.index() || applied.schemas().term() > recoveredUpTo.term();
         if (length > 0 && isNew && applied.hasState()) {
-            proposer(array, offset, length).ifPresent(this::sample);
+            requestIn(array, offset, length).ifPresent(this::sample);
         }
     }
 
     /**
-     * Returns the proposer if the entry requests a comparison, and sets the sample number. Unreadable metadata is ignored, because metadata must
+     * Returns the request if the entry has one, and sets the sample number. Unreadable metadata is ignored, because metadata must
      * never stop a replica.
      */
-    private Optional<Participant> proposer(byte[] array, int offset, int length) {
+    private Optional<Request> requestIn(byte[] array, int offset, int length) {
         try {
             return EntryMetadata.ofBytes(array, offset, length)
                     .get(EntryMetadata.STATE_COMPARISON)
@@ -319,14 +352,15 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
                         Input input = new Input(metadata);
                         Participant proposer = StateComparisonCodec.readParticipant(input);
                         sampleNumber = input.end() ? 0 : input.readInt();
-                        return proposer;
+                        return new Request(proposer, !input.end() && input.readBoolean());
                     });
         } catch (IllegalArgumentException | KryoException _) {
             return Optional.empty();
         }
     }
 
-    private void sample(Participant proposer) {
+    private void sample(Request request) {
+        Participant proposer = request.proposer();
         long index = applied.index();
         if (proposer.equals(self)) {
             round = new ComparisonRound(index, members);
@@ -341,8 +375,10 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
         BiConsumer<StateChecksum, byte[]> ofViews = (state, checksums) -> replica.tell(new ReplicaInput.RunTask(
                 () -> views.onComputed(proposer, new ChecksumReport(self, index, state), checksums)));
         replica.tell(new ReplicaInput.RunTask(this::checkViews)); // The views follow the state after this step.
-        Sample sample = new Sample(index, proposer, applied.version().checksum(sampleNumber, ofViews));
+        Sample sample = new Sample(
+                index, proposer, request.isRoutine(), applied.version().checksum(sampleNumber, ofViews));
         if (isComputing) {
+            isUrgent = true;
             queued = sample;
         } else {
             computeChecksum(sample);
@@ -359,10 +395,13 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
         }
         isCheckingViews = true;
         ActorRef<ReplicaInput> replica = context.getSelf();
+        ComparisonPacer pacer = newPacer(() -> false);
         context.getSystem().dispatchers().lookup(DispatcherSelector.blocking()).execute(() -> {
             long startNanos = budget.nowNanos();
-            checks.forEach(Runnable::run);
-            long costNanos = ComparisonSchedule.plausibleCost(budget.nowNanos() - startNanos, checks.size());
+            long costNanos = pacer.run(() -> {
+                checks.forEach(Runnable::run);
+                return ComparisonSchedule.plausibleCost(pacer.unpausedNanos() - startNanos, checks.size());
+            });
             replica.tell(new ReplicaInput.RunTask(() -> {
                 isCheckingViews = false;
                 budget.spend(costNanos);
@@ -371,17 +410,30 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
         });
     }
 
+    private ComparisonPacer newPacer(BooleanSupplier isAwaited) {
+        HeapMonitor heap = HeapMonitor.get(context.getSystem());
+        return new ComparisonPacer(
+                budget,
+                () -> !isAwaited.getAsBoolean()
+                        && budget.nowNanos() - changedAtNanos
+                                < budget.idleDelay().toNanos()
+                        && heap.liveBytes() < MAX_PACED_MEMORY * heap.limitBytes(),
+                LockSupport::parkNanos);
+    }
+
     private void computeChecksum(Sample sample) {
         isComputing = true;
+        isUrgent = !sample.isRoutine() || repair.verification().isPending() || (term > 0 && isVerdictAwaited);
+        ComparisonPacer pacer = newPacer(() -> isUrgent);
         long startNanos = budget.nowNanos();
         Executor executor = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
         ActorSystem<?> system = context.getSystem();
         CompletionStage<ChecksumComputed> result = sample.checksum()
                 .thenApplyAsync(
                         task -> {
-                            StateChecksum state = task.get();
-                            long costNanos =
-                                    budget.nowNanos() - startNanos; // Excludes the class path, which is read only once.
+                            StateChecksum state = pacer.run(task);
+                            // Excludes the class path, which is read only once.
+                            long costNanos = pacer.unpausedNanos() - startNanos;
                             ChecksumReport report = new ChecksumReport(
                                     self, sample.index(), state, Long.toHexString(ReleaseId.of(system)));
                             return new ChecksumComputed(sample.proposer(), Optional.of(report), costNanos);
@@ -393,7 +445,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
                     computed != null
                             ? computed
                             : new ChecksumComputed(
-                                    sample.proposer(), Optional.empty(), budget.nowNanos() - startNanos));
+                                    sample.proposer(), Optional.empty(), pacer.unpausedNanos() - startNanos));
         });
     }
 
@@ -459,6 +511,7 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
             logDifferenceBetweenReleases(open);
             sendVerdicts(open, open.isComplete());
             if (open.isDisputed() && !open.isComplete()) {
+                isUrgent = true;
                 sendLater(REPORT_TIMEOUT, new RoundTimeout(open.index()));
                 if (term > 0 && open.isInDoubt(self.node()) && repair.dispute().isEmpty()) {
                     // Further writes would also replace each round before its timeout.

@@ -73,11 +73,16 @@ public final class IndexedViews implements ReplicaViews {
         try {
             return views.views().isEmpty() || table.isOnDisk()
                     ? new byte[0]
-                    : new ViewChecksums(views.codec()).of(table, views);
+                    : new ViewChecksums(views.codec()).of(table, views, this::served);
         } catch (Throwable e) {
             ApplicationExceptionPolicy.contain(e); // A class that rejects its bytes must not prevent a comparison.
             return new byte[0];
         }
+    }
+
+    private ViewChecksums.Served served() {
+        ViewIndex latest = index;
+        return latest == null ? ViewChecksums.Served.NONE : latest.served;
     }
 
     @Override

@@ -18,6 +18,7 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.StoredValue;
+import org.uitto.replicated.internal.codec.PausePoint;
 import org.uitto.store.internal.StoreException;
 
 /**
@@ -82,6 +83,7 @@ final class ServedRowCheck {
                     if (lengthBytes >= MAX_BYTES_PER_RUN) {
                         return;
                     }
+                    PausePoint.reach();
                     Map.Entry<String, EntityRecord> entity = rest.next();
                     afterId = entity.getKey();
                     lengthBytes += OVERHEAD_BYTES_PER_ENTITY;

@@ -6,6 +6,8 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
@@ -19,6 +21,7 @@ import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.internal.CanonicalForm;
 import org.uitto.kryo.internal.StructuralChecksum;
+import org.uitto.replicated.internal.codec.PausePoint;
 import org.uitto.replicated.internal.machine.CodeChecksum;
 
 /**
@@ -40,6 +43,18 @@ final class ViewChecksums {
     private final Map<ClassShapes, Long> fingerprints = new HashMap<>();
     private final Map<Class<?>, Integer> constantChecksums = new HashMap<>();
 
+    /** The rows of the heap store, with the state that they belong to. */
+    record Served(EntityTable table, ViewRows rows) {
+        static final Served NONE = new Served(EntityTable.NONE, ViewRows.EMPTY);
+
+        /** Returns the rows of an entity; null if it has none, or has another record by now. */
+        @Nullable
+        EntityRows find(int slice, String id, EntityRecord record) {
+            EntityRows own = rows.byEntity().find(slice, id);
+            return own != null && record.isSameAs(table.find(slice, id)) ? own : null;
+        }
+    }
+
     ViewChecksums(KryoCodec codec) {
         this.codec = codec;
     }
@@ -48,8 +63,9 @@ final class ViewChecksums {
      * Blocks, on any thread. Omits a view with a failure row, because correcting its function needs no new version.
      *
      * <p>Computes the rows from the serialized states, because a serializer may return other classes or another order than it was given.
+     * Served rows that are known to be the same spare that.
      */
-    byte[] of(EntityTable onHeap, ViewFunctions functions) throws KryoSerializationException {
+    byte[] of(EntityTable onHeap, ViewFunctions functions, Supplier<Served> served) throws KryoSerializationException {
         List<ViewKeys> views = functions.views().stream().map(ViewKeys::of).toList();
         long[] shared = new long[NUMBERS];
         // Uitto 0.5 used the live states. To it, these values look like those of other schemas.
@@ -58,6 +74,7 @@ final class ViewChecksums {
         boolean[] hasFailed = new boolean[views.size()];
         for (int slice = 0; slice < EntityTypeKey.SLICES; slice++) {
             for (Map.Entry<String, EntityRecord> entity : onHeap.entitiesIn(slice)) {
+                PausePoint.reach();
                 EntityRecord record = entity.getValue().orFailed(entity.getKey());
                 if (record instanceof FailedEntityRecord) {
                     continue;
@@ -66,7 +83,10 @@ final class ViewChecksums {
                         StructuralChecksum.combine(StructuralChecksum.ofText(entity.getKey()), record.sequenceNr());
                 RestingValue state = record.serialized(codec);
                 add(shared, STATES, state);
-                EntityRows rows = record.viewRowsOfStored(entity.getKey(), state, functions);
+                EntityRows rows = served.get().find(slice, entity.getKey(), record);
+                if (rows == null || !rows.standsFor(state, codec)) {
+                    rows = record.viewRowsOfStored(entity.getKey(), state, functions);
+                }
                 for (int row = 0; row < rows.keys().length; row++) {
                     byte[] key = rows.keys()[row];
                     int view = 0;

@@ -72,6 +72,9 @@ public final class ViewIndex implements ReadSetOwner {
     /** The rows of the heap store. */
     private volatile ViewRows rows = ViewRows.EMPTY;
 
+    /** The same with their state, for other threads. */
+    volatile ViewChecksums.Served served = ViewChecksums.Served.NONE;
+
     private volatile UnwrittenRows unwritten;
     final UncommittedRows uncommitted = new UncommittedRows(this);
     private @Nullable Handover inherited;
@@ -169,6 +172,15 @@ public final class ViewIndex implements ReadSetOwner {
             each.proceed(haveRowsChanged || isCut);
         }
         haveRowsChanged = false;
+        publishRows();
+    }
+
+    /** Only with a builder do the rows have all committed changes. */
+    @SuppressWarnings("ReferenceEquality")
+    private void publishRows() {
+        if (store == null && builder != null && (served.table() != committed || served.rows() != rows)) {
+            served = new ViewChecksums.Served(committed, rows);
+        }
     }
 
     private void consumeChanges(boolean isCut) {
@@ -235,6 +247,7 @@ public final class ViewIndex implements ReadSetOwner {
         rows = editor.result();
         countFailures(own);
         haveRowsChanged = true;
+        publishRows();
         return own.keys().length;
     }
 
@@ -490,6 +503,7 @@ public final class ViewIndex implements ReadSetOwner {
         builder = null;
         committed = EntityTable.NONE;
         rows = ViewRows.EMPTY;
+        served = ViewChecksums.Served.NONE;
         unwritten = new UnwrittenRows(key);
         uncommitted.forget();
         trimmedBy = -1;

@@ -50,7 +50,7 @@ record ViewRows(EntityMap<EntityRows> byEntity, RowTree byKey) {
             }
             if (!hidesStored && rows.keys().length == 0) {
                 byEntity = before == null ? byEntity : byEntity.without(slice, entityId);
-            } else if (hidesStored || changes.size() > earlierCount || old.isOfStoredForm() != rows.isOfStoredForm()) {
+            } else if (hidesStored || changes.size() > earlierCount || old.origin() != rows.origin()) {
                 byEntity = byEntity.with(slice, entityId, rows, before == null);
             }
         }

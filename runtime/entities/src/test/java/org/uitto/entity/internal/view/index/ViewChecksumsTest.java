@@ -1,10 +1,15 @@
 package org.uitto.entity.internal.view.index;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import com.typesafe.config.ConfigFactory;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterAll;
@@ -16,7 +21,9 @@ import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
 import org.uitto.entity.internal.view.ViewFunctions;
 import org.uitto.entity.internal.view.ViewKeys;
+import org.uitto.entity.internal.view.index.ViewChecksums.Served;
 import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.replicated.CommandHandler;
 import org.uitto.replicated.EventHandler;
@@ -37,19 +44,25 @@ class ViewChecksumsTest {
 
     record Tags(List<String> all) {}
 
-    private static final class Article extends ReplicatedBehavior<String, String, Tags> {
+    record Line(String text) implements KryoSerializable {}
+
+    record Post(Instant time, Optional<String> title, List<Line> lines) implements KryoSerializable {}
+
+    record Labels(Set<String> all) implements KryoSerializable {}
+
+    private static final class Article extends ReplicatedBehavior<String, String, Object> {
         @Override
-        protected Tags emptyState() {
+        protected Object emptyState() {
             return STATE;
         }
 
         @Override
-        protected CommandHandler<String, String, Tags> commandHandler() {
+        protected CommandHandler<String, String, Object> commandHandler() {
             return (_, _) -> Effect().none();
         }
 
         @Override
-        protected EventHandler<Tags, String> eventHandler() {
+        protected EventHandler<Object, String> eventHandler() {
             return (tags, _) -> tags;
         }
     }
@@ -60,8 +73,45 @@ class ViewChecksumsTest {
     }
 
     private static byte[] checksumsOf(EntityRecord record) throws KryoSerializationException {
-        return new ViewChecksums(CODEC)
-                .of(EntityTable.none(CODEC, null).with(KEY.sliceOf("a"), "a", null, record), FUNCTIONS);
+        return new ViewChecksums(CODEC).of(tableOf(record), FUNCTIONS, () -> Served.NONE);
+    }
+
+    private static EntityTable tableOf(EntityRecord record) {
+        return EntityTable.none(CODEC, null).with(KEY.sliceOf("a"), "a", null, record);
+    }
+
+    /** Returns how often a checksum of {@code compared} calls the function while the rows of {@code served} are served. */
+    private static int callsFor(Object served, Object compared) throws KryoSerializationException {
+        AtomicInteger calls = new AtomicInteger();
+        View<Object, Object> view = View.of(KEY, "all", 1, (_, state) -> {
+            calls.incrementAndGet();
+            return List.of(View.row(Key.of(state.toString()), state));
+        });
+        ViewFunctions functions = new ViewFunctions(List.of(view), CODEC, _ -> new Article());
+        EntityTable table = tableOf(new EntityRecord(CODEC.rest(compared), 1));
+        byte[] expected = new ViewChecksums(CODEC).of(table, functions, () -> Served.NONE);
+        ViewRows.Editor rows = new ViewRows.Editor(ViewRows.EMPTY, false);
+        rows.put(
+                KEY.sliceOf("a"),
+                "a",
+                functions.rowsOfRecord("a", served.getClass(), function -> function.apply(served)));
+        Served present = new Served(tableOf(new EntityRecord(CODEC.rest(served), 1)), rows.result());
+        calls.set(0);
+
+        assertArrayEquals(expected, new ViewChecksums(CODEC).of(table, functions, () -> present));
+        return calls.get();
+    }
+
+    @Test
+    void servedRowsAreUsedOnlyIfTheStoredStateHasTheSame() throws KryoSerializationException {
+        Post post = new Post(Instant.ofEpochSecond(1, 1), Optional.of("title"), List.of(new Line("a")));
+        Post changed = new Post(post.time(), Optional.empty(), post.lines());
+        Labels unordered = new Labels(Set.of("a"));
+
+        assertEquals(0, callsFor(post, post));
+        assertEquals(1, callsFor(changed, post));
+        assertEquals(1, callsFor(unordered, unordered));
+        assertEquals(1, callsFor(STATE, STATE), "Jackson serializes it");
     }
 
     @Test

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * The disk usage of an embedded journal.
  *
  * @param usedBytes the size of its files, including preallocated ones
- * @param freeBytes the free space on the disk, less {@code reserve} and the next segment; {@link #UNKNOWN} if the file
- *     system does not report it. At 0 no new segment is created, and writes are refused once the last one is full
+ * @param freeBytes the free space on the disk, less {@code reserve} and a segment of full size; {@link #UNKNOWN} if the file
+ *     system does not report it. At 0 no such segment is created, and writes are refused once the last one is full
  */
 @InternalApi
 public record JournalRoom(long usedBytes, long freeBytes) {

@@ -6,7 +6,7 @@
  * <h2>Files</h2>
  * <ul>
  * <li>{@code 0000000000000001.segment} and so on: a header, records, and then zeros or leftovers of another segment.
- *     Preallocated at full size and never resized. One segment is active, the next is preallocated (reusing the file of
+ *     Preallocated and never resized. The first ones are smaller, see {@link org.uitto.journal.segment.StoreSettings#sizeBytesOf}. One segment is active, the next is preallocated (reusing the file of
  *     a removed segment if there is one), and the others are sealed and never change.
  * <li>{@code 0000000000000001.index}: the contents of a sealed segment. Can be rebuilt from the segment.
  * <li>{@code synced}: the sync checkpoint, and the id of the opening that wrote it. It is evidence of what was

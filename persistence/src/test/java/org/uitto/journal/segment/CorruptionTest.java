@@ -237,6 +237,8 @@ final class CorruptionTest {
     void withoutCheckpointTheNextGroupRevealsACorruptFullGroup(int damagedBytes) throws IOException {
         SimulatedDirectory large = new SimulatedDirectory();
         StoreSettings settings = new StoreSettings("", new UUID(1, 2), 32 << 20, 0);
+        SegmentStore.open(large, settings, Runnable::run, _ -> {}).close();
+        large.put(FileNames.segment(2), new byte[settings.segmentSizeBytes()]); // Takes all four groups.
         try (SegmentStore store = SegmentStore.open(large, settings, Runnable::run, _ -> {})) {
             for (int sequenceNr = 1; sequenceNr <= 4; sequenceNr++) {
                 byte[] payload = new byte[3_900_000];
@@ -246,7 +248,7 @@ final class CorruptionTest {
                 store.commit();
             }
         }
-        byte[] segment = large.get(FileNames.segment(1));
+        byte[] segment = large.get(FileNames.segment(2));
         int second = indexOf(segment, new byte[] {2, 2, 2});
         Arrays.fill(segment, second, second + damagedBytes, (byte) 0);
         large.remove(FileNames.SYNCED);

@@ -59,10 +59,10 @@ public record JournalInitializer(Directory directory, StoreSettings settings) {
         IdentityFile identity = new IdentityFile(IDENTITY, settings.newJournalId(), settings.owner());
         String name = FileNames.segment(1);
         SyncCheckpoint synced;
-        try (DataFile file = directory.create(name + FileNames.PREPARING, settings.segmentSizeBytes())) {
+        try (DataFile file = directory.create(name + FileNames.PREPARING, settings.sizeBytesOf(1))) {
             GroupBuffer group = new GroupBuffer(file::write);
             group.begin(1, 0, 0);
-            group.putHeader(new SegmentHeader(1, settings.segmentSizeBytes(), identity.id(), 0));
+            group.putHeader(new SegmentHeader(1, settings.sizeBytesOf(1), identity.id(), 0));
             group.beginRecord(RecordType.ROSTER, 0, 0);
             group.endRecord();
             synced = new SyncCheckpoint(1, group.end(), group.chain());

@@ -99,7 +99,7 @@ public final class Recovery {
         SyncCheckpointFile checkpointFile = new SyncCheckpointFile(checkpointData, runId());
         checkpointFile.write(new SyncCheckpoint(active.number, active.end, active.chain));
         checkpointFile.force();
-        boolean isSpareReusable = spare.isPresent() && isReusable(spare.get());
+        boolean isSpareReusable = spare.isPresent() && isReusable(spare.get(), active.number + 1);
         return new RecoveredJournal(
                 identity,
                 streams,
@@ -189,9 +189,9 @@ public final class Recovery {
         return scanner.next() && scanner.type() == RecordType.ROSTER;
     }
 
-    /** Returns whether a preallocated file has the configured size. If not, it is closed, and replaced when needed. */
-    private boolean isReusable(DataFile spare) throws IOException {
-        if (spare.sizeBytes() == settings.segmentSizeBytes()) {
+    /** Returns whether a preallocated file has a size that suits segment {@code number}. If not, it is closed, and replaced when needed. */
+    private boolean isReusable(DataFile spare, long number) throws IOException {
+        if (spare.sizeBytes() >= settings.sizeBytesOf(number) && spare.sizeBytes() <= settings.segmentSizeBytes()) {
             return true;
         }
         spare.close();

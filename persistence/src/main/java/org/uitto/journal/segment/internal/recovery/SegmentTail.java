@@ -93,7 +93,7 @@ public final class SegmentTail {
     }
 
     private static int lengthWithoutZeros(ByteBuffer bytes, int fallback) {
-        int length = bytes.limit();
+        int length = bytes.mismatch(ZeroFiller.chunk(bytes.limit())) < 0 ? 0 : bytes.limit();
         while (length > 0 && bytes.get(length - 1) == 0) {
             length--;
         }

@@ -21,7 +21,7 @@ import org.uitto.journal.segment.internal.index.Segment;
  * needs the file before it is filled does not wait: if the disk has ample space, it uses the sparse file.
  */
 public final class SegmentAllocator implements Closeable {
-    /** The free space, in segments beyond the reserve, that is required to use a sparse file. */
+    /** The free space, in full segments beyond the reserve, that is required to use a sparse file. */
     private static final int AMPLE_SEGMENTS = 4;
     /** The maximum number of files that are kept for reuse; others are deleted. */
     private static final int MAX_RECYCLED = 2;
@@ -67,7 +67,7 @@ public final class SegmentAllocator implements Closeable {
     public void preallocate(long number) {
         background.add(
                 "preallocate segment " + number,
-                () -> ready = create(number, settings.segmentSizeBytes(), settings.reserveBytes()));
+                () -> ready = create(number, settings.sizeBytesOf(number), settings.reserveBytes()));
     }
 
     /**
@@ -80,7 +80,7 @@ public final class SegmentAllocator implements Closeable {
      * @throws IOException if the folder is not accessible
      */
     public DataFile take(long number, int overheadBytes, int bytes, boolean urgent) throws IOException {
-        int usualBytes = overheadBytes > settings.segmentSizeBytes() / 4 ? settings.segmentSizeBytes() : 0;
+        int usualBytes = overheadBytes > settings.sizeBytesOf(number) / 4 ? settings.sizeBytesOf(number) : 0;
         int minBytes = Math.addExact(overheadBytes, Math.max(bytes, usualBytes));
         isAwaited = true;
         try {
@@ -100,7 +100,7 @@ public final class SegmentAllocator implements Closeable {
         if (file != null) {
             file.close();
         }
-        int sizeBytes = Math.max(settings.segmentSizeBytes(), minBytes);
+        int sizeBytes = Math.max(settings.sizeBytesOf(number), minBytes);
         try {
             DataFile created = createWithRetry(number, sizeBytes, urgent ? 0 : settings.reserveBytes());
             if (isRefusing && !urgent) {
@@ -191,7 +191,8 @@ public final class SegmentAllocator implements Closeable {
         }
         String temporary = FileNames.segment(number) + FileNames.PREPARING;
         try {
-            boolean isAmple = usableBytes - (long) AMPLE_SEGMENTS * sizeBytes >= reserveBytes;
+            long ampleBytes = (long) AMPLE_SEGMENTS * Math.max(sizeBytes, settings.segmentSizeBytes());
+            boolean isAmple = usableBytes - ampleBytes >= reserveBytes;
             directory.create(temporary, sizeBytes, () -> isAmple && isAwaited).close();
         } catch (IOException e) {
             deleteAfterFailure(e, temporary);

@@ -69,7 +69,7 @@ public final class KryoCodec implements Extension {
         this.schemaPolicy = new MessageSchemaPolicy(config);
         ConstantDefaults defaults = new ConstantDefaults(() ->
                 new UittoKryo(new SchemaRegistry(table, _ -> {}, _ -> List.of()), limits, classLoader).ownedBy(this));
-        this.schemas = new SchemaRegistry(table, type -> hasDefaultSerializer(type, classLoader), defaults::markersOf);
+        this.schemas = new SchemaRegistry(table, type -> declareSchema(type, classLoader), defaults::markersOf);
         this.bindings = new SerializerBindings(system, table, schemas.versions());
         this.hints = new RegistrationHints(table, names, type -> hasDefaultSerializer(type, classLoader));
         this.failures = new KryoFailures(limits, hints, table);
@@ -80,7 +80,7 @@ public final class KryoCodec implements Extension {
                 contexts,
                 () -> new KryoContext(
                         new UittoKryo(schemas, limits, classLoader).ownedBy(this), limits.maxMessageBytes()));
-        createAllSerializers();
+        createApplicationSerializers();
     }
 
     /** Returns the codec of an actor system, creating it on the first call. */
@@ -339,6 +339,14 @@ public final class KryoCodec implements Extension {
         }
     }
 
+    private void declareSchema(RegisteredType registered, ClassLoader classLoader) {
+        if (registered.isNamed()) {
+            hasDefaultSerializer(registered.type(), classLoader);
+        } else {
+            new UittoKryo(schemas, limits, classLoader).ownedBy(this).getRegistration(registered.type());
+        }
+    }
+
     private boolean hasDefaultSerializer(Class<?> type, ClassLoader classLoader) {
         try {
             new UittoKryo(schemas, limits, classLoader).getDefaultSerializer(type);
@@ -384,12 +392,17 @@ public final class KryoCodec implements Extension {
                 + " pekko.actor.serialization-bindings { \"" + type.getName() + "\" = uitto-kryo }");
     }
 
-    /** Creates all serializers at startup, so that an invalid registration does not fail the first message. */
-    private void createAllSerializers() {
+    /**
+     * Creates the serializers of the application's registrations at startup, so that an invalid one does not fail the first
+     * message. Those of Uitto's own classes are created on first use, because a node needs few of them to start.
+     */
+    private void createApplicationSerializers() {
         KryoContext context = pool.borrow();
         for (RegisteredType type : table.all()) {
             try {
-                context.kryo.getRegistration(type.type());
+                if (type.id() >= RegisteredType.FIRST_USER_ID) {
+                    context.kryo.getRegistration(type.type());
+                }
             } catch (RuntimeException e) {
                 throw new ConfigurationException(
                         type.origin() + ": " + type.type().getName() + " = " + type.id() + " is refused: "

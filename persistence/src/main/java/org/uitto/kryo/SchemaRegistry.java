@@ -34,19 +34,19 @@ final class SchemaRegistry implements ClassVersions.LocalClasses {
 
     private final ClassVersions versions = new ClassVersions(this);
 
-    /** The ids of the named classes whose schemas have been derived, if they have any. */
+    /** The ids of the classes whose schemas have been derived on demand, if they have any. */
     private final Set<Integer> described = ConcurrentHashMap.newKeySet();
 
-    private final Consumer<Class<?>> describer;
+    private final Consumer<RegisteredType> describer;
     private final Function<Class<?>, List<String>> defaults;
     private final Set<String> restoredFields = ConcurrentHashMap.newKeySet();
     private volatile boolean hasRemovedFields;
 
     /**
-     * @param describer creates the serializer of a class, which declares its schema here
+     * @param describer creates the serializer of a named class or of one of Uitto, which declares its schema here
      * @param defaults returns the {@linkplain ConstantDefaults markers of the constants} of a class with fields
      */
-    SchemaRegistry(RegistrationTable table, Consumer<Class<?>> describer, Function<Class<?>, List<String>> defaults) {
+    SchemaRegistry(RegistrationTable table, Consumer<RegisteredType> describer, Function<Class<?>, List<String>> defaults) {
         this.table = table;
         this.describer = describer;
         this.defaults = defaults;
@@ -70,12 +70,12 @@ final class SchemaRegistry implements ClassVersions.LocalClasses {
     @Override
     public @Nullable ClassSchema local(int id) {
         ClassSchema schema = local.get(id);
-        Class<?> type = schema != null || id < RegisteredType.FIRST_USER_ID ? null : classOf(id);
+        Class<?> type = schema != null || id < RegisteredType.FIRST_UITTO_ID ? null : classOf(id);
         RegisteredType own = type == null ? null : table.of(type);
         if (own == null) {
             return schema;
-        } else if (own.isNamed() && !described.contains(own.id())) {
-            describer.accept(own.type());
+        } else if ((own.isNamed() || own.id() < RegisteredType.FIRST_USER_ID) && !described.contains(own.id())) {
+            describer.accept(own);
             described.add(own.id());
         }
         return local.get(own.id());

@@ -1,6 +1,8 @@
 package org.uitto.kryo;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +13,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
@@ -166,6 +169,38 @@ final class RegistrationTest {
                     new LeafValueSerializer<Messages.OldPoint>(
                             (output, point) -> output.writeByte(point.x()),
                             input -> new Messages.OldPoint(input.readByte())));
+        }
+    }
+
+    /** Registers a class as Uitto does, and counts its serializers. */
+    public static final class Counted implements KryoRegistrar {
+        static final AtomicInteger CREATED = new AtomicInteger();
+
+        @Override
+        @SuppressWarnings("unchecked") // Kryo returns a raw type.
+        public void register(KryoRegistrations registrations) {
+            registrations.register(Messages.OldPoint.class, 900, kryo -> {
+                CREATED.incrementAndGet();
+                return kryo.getDefaultSerializer(Messages.OldPoint.class);
+            });
+        }
+    }
+
+    @Test
+    void createsTheSerializersOfUittoOnlyWhenTheyAreNeeded() {
+        ActorSystem<Void> system = ActorSystem.create(
+                Behaviors.empty(),
+                "lazy",
+                ConfigFactory.parseString("uitto.kryo.registrars.mine = \"" + Counted.class.getName() + "\""));
+        try {
+            KryoCodec codec = KryoCodec.get(system);
+            assertEquals(0, Counted.CREATED.get());
+
+            assertNotNull(codec.describe(900));
+            assertFalse(codec.hasCustomSerializer(Messages.OldPoint.class));
+            assertEquals(1, Counted.CREATED.get());
+        } finally {
+            system.terminate();
         }
     }
 

@@ -26,12 +26,15 @@ import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
+import java.util.zip.CRC32;
 import org.slf4j.LoggerFactory;
 
 /**
  * The class hierarchy of an application, read once from the directories and jars of its class loaders, including nested jars such as
  * those of Spring Boot. Reading loads no class. Thread-safe.
+ *
+ * <p>The internal classes of Uitto's modules would be most of the work, and none of them is identified by name. So they only count
+ * in the checksum, unless another class extends them.
  */
 public final class ClassPathIndex {
     /** The packages of common libraries, which are skipped to keep the start fast. */
@@ -43,6 +46,9 @@ public final class ClassPathIndex {
                     + "|rocksdb|scalatest|slf4j|springframework|apache/(?:catalina|commons|coyote|hc|http|logging|pekko|tomcat))"
                     + "|tools/jackson)/");
 
+    /** A file that Uitto's modules have, and their test classes do not. */
+    private static final String MODULE_MARKER = "reference.conf";
+
     /** The annotation that makes a class serializable. It belongs to a later module. */
     private static final String TABLE = "org.uitto.entity.Table";
 
@@ -52,6 +58,7 @@ public final class ClassPathIndex {
 
     private final Map<String, List<String>> directSubtypes = new HashMap<>();
     private final Set<String> visited = new HashSet<>();
+    private final Set<String> indexed = new HashSet<>();
     private long checksum;
     private boolean isComplete = true;
 
@@ -62,13 +69,14 @@ public final class ClassPathIndex {
             for (String property : List.of("java.class.path", "jdk.module.path")) {
                 for (String element : System.getProperty(property, "").split(File.pathSeparator, 0)) {
                     if (!element.isEmpty()) {
-                        addFile(new File(element), "");
+                        addElement(new File(element));
                     }
                 }
             }
         } else {
             isComplete = false;
         }
+        addSkippedSupertypes(loader);
     }
 
     /** Returns whether a class belongs to the JDK or to a well-known library. */
@@ -91,6 +99,10 @@ public final class ClassPathIndex {
 
     private static boolean isLibraryPath(String path) {
         return LIBRARIES.matcher(path).lookingAt();
+    }
+
+    private static boolean isInternalPath(String path) {
+        return path.startsWith("org/uitto/") && path.contains("/internal/");
     }
 
     /** Loads, without initializing them, the direct and indirect subtypes of {@code base} that {@code loader} can list. */
@@ -155,7 +167,7 @@ public final class ClassPathIndex {
     private void addUrl(URL url) {
         try {
             if (url.getProtocol().equals("file")) {
-                addFile(fileOf(url), "");
+                addElement(fileOf(url));
             } else if (url.getProtocol().equals("jar") && url.openConnection() instanceof JarURLConnection nested) {
                 addEntries(nested.getJarFile()); // The class loader shares this jar, so it stays open.
             } else {
@@ -174,8 +186,12 @@ public final class ClassPathIndex {
         }
     }
 
+    private void addElement(File element) {
+        addFile(element, "", new File(element, MODULE_MARKER).isFile());
+    }
+
     /** @param path the file's path below an element of the class path; empty for the element itself */
-    private void addFile(File file, String path) {
+    private void addFile(File file, String path, boolean isModule) {
         try {
             File[] children = file.isDirectory() && visited.add(file.getCanonicalPath()) ? file.listFiles() : null;
             if (children != null) {
@@ -183,11 +199,17 @@ public final class ClassPathIndex {
                     String childPath = path + child.getName() + "/";
                     if (!isLibraryPath(childPath)
                             && Character.isJavaIdentifierStart(child.getName().codePointAt(0))) {
-                        addFile(child, childPath);
+                        addFile(child, childPath, isModule);
                     }
                 }
             } else if (path.endsWith(".class/")) {
-                addClass(Files.readAllBytes(file.toPath()));
+                byte[] content = Files.readAllBytes(file.toPath());
+                CRC32 crc = new CRC32(); // As in a jar.
+                crc.update(content);
+                checksum += crc.getValue();
+                if (!(isModule && isInternalPath(path))) {
+                    addClass(content);
+                }
             } else if (path.chars().filter(c -> c == '/').count() <= 1
                     && file.getName().matches("(?i).*\\.(jar|war|zip)") // A module path lists directories of jars.
                     && file.isFile()
@@ -214,8 +236,14 @@ public final class ClassPathIndex {
     }
 
     private void addEntries(JarFile jar) throws IOException {
+        boolean isModule = jar.getEntry(MODULE_MARKER) != null;
         for (JarEntry entry : Collections.list(jar.entries())) {
-            if (entry.getName().endsWith(".class") && !isLibraryPath(entry.getName())) {
+            String path = entry.getName();
+            if (!path.endsWith(".class") || isLibraryPath(path)) {
+                continue;
+            }
+            checksum += entry.getCrc();
+            if (!(isModule && isInternalPath(path))) {
                 try (InputStream content = jar.getInputStream(entry)) {
                     addClass(content.readAllBytes());
                 }
@@ -223,13 +251,30 @@ public final class ClassPathIndex {
         }
     }
 
+    /** Reads the internal classes that the others extend, through which they may be subtypes of further classes. */
+    private void addSkippedSupertypes(ClassLoader loader) {
+        for (int known = -1; known != directSubtypes.size(); ) {
+            known = directSubtypes.size();
+            for (String name : List.copyOf(directSubtypes.keySet())) {
+                String path = name.replace('.', '/') + ".class";
+                if (isInternalPath(path) && indexed.add(name)) {
+                    try (InputStream content = loader.getResourceAsStream(path)) {
+                        if (content != null) {
+                            addClass(content.readAllBytes());
+                        }
+                    } catch (IOException e) {
+                        onUnreadable(path, e);
+                    }
+                }
+            }
+        }
+    }
+
     private void addClass(byte[] content) {
-        CRC32C crc = new CRC32C();
-        crc.update(content);
-        checksum += crc.getValue();
         try {
             var file = ClassFiles.PARSER.parse(content);
             String name = ClassFiles.binaryName(file.thisClass());
+            indexed.add(name);
             Stream<String> supertypes = Stream.concat(file.superclass().stream(), file.interfaces().stream())
                     .map(ClassFiles::binaryName);
             Stream<String> asTable =

@@ -46,7 +46,8 @@ final class SchemaRegistry implements ClassVersions.LocalClasses {
      * @param describer creates the serializer of a named class or of one of Uitto, which declares its schema here
      * @param defaults returns the {@linkplain ConstantDefaults markers of the constants} of a class with fields
      */
-    SchemaRegistry(RegistrationTable table, Consumer<RegisteredType> describer, Function<Class<?>, List<String>> defaults) {
+    SchemaRegistry(
+            RegistrationTable table, Consumer<RegisteredType> describer, Function<Class<?>, List<String>> defaults) {
         this.table = table;
         this.describer = describer;
         this.defaults = defaults;

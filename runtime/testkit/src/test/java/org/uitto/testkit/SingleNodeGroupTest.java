@@ -1,6 +1,7 @@
 package org.uitto.testkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +15,19 @@ class SingleNodeGroupTest extends ScriptedGroup {
     @Override
     List<NodeId> members() {
         return List.of(N1);
+    }
+
+    @Test
+    void restartedNodeLeadsWithoutWaitingForAnElectionTimeout() {
+        startGroup();
+        put(1);
+        for (int restart = 0; restart < 5; restart++) {
+            world.node(N1).kill();
+            start(N1);
+
+            assertTrue(holdsWithin(settings().electionTimeoutMin().dividedBy(2), this::hasLeader));
+            assertHas(1);
+        }
     }
 
     @Test

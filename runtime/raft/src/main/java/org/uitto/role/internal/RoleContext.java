@@ -172,8 +172,21 @@ final class RoleContext {
     /** Starts the rules in {@code initial} and returns the behavior of the resulting role. */
     Behavior<RaftInput> start(RoleState initial) {
         electionTimeout.restart();
+        if (isRestartedAlone()) {
+            electionTimeout.hasten();
+        }
         bootstrapGuard.tick();
         return enter(perform(initial, Rules.decide(Rules.of(view, initial, nowNanos()), Rules::onStarted)));
+    }
+
+    /**
+     * Returns whether this node has the group's log, and knows of no other member whose heartbeats it could wait for. With an empty
+     * log it waits all the same, because it may have lost the disk of a group that has grown.
+     */
+    private boolean isRestartedAlone() {
+        return log.last().index() > 0
+                && view.configuration().peersOf(setup.self()).isEmpty()
+                && setup.configuration().peersOf(setup.self()).isEmpty();
     }
 
     /** Returns the behavior for the role of {@code state}. */

@@ -4,9 +4,9 @@ package org.uitto.replicated;
  * Decides the effect of a command. Runs on the leader only, so it may read the clock or use random numbers. It must not
  * modify the state or have side effects: those belong in the returned effect.
  *
- * <p>It may call {@code tell} on a typed {@code ActorRef} of the command, on its own thread. That message is held back until the state that
- * it saw is committed, and is dropped if it throws. It cannot wait for a reply from its own group: after a second, that ask fails with
- * {@code UnknownOutcome}. The log names a handler that takes 2 s.
+ * <p>As an exception, a handler may call {@code tell} on a typed {@code ActorRef} of the command, on its own thread. That message is held
+ * back until the state that the handler saw is committed, and is dropped if the handler throws. A handler cannot wait for a reply from its
+ * own group: after a second, that ask fails with {@code UnknownOutcome}. The log names a handler that takes 2 s.
  */
 @FunctionalInterface
 public interface CommandHandler<Command, Event, State> {

@@ -45,7 +45,7 @@ public final class Timers<Command> {
 
     /**
      * Adds a timer that sends {@code command} at {@code time} by the leader's clock, or as soon afterwards as there is
-     * a leader. The command is repeated every few seconds until the state no longer has this timer, so a deadline
+     * a leader. The command is repeated until the state no longer has this timer, so a deadline
      * survives a leader failure or a failing handler. The pause doubles from 1 s to 16 s, and for an entity grows to an hour.
      *
      * @param key identifies the timer; must implement {@code equals}, like a string or a record

@@ -52,7 +52,7 @@ tlsSecret: ""
 trustedNetwork: false
 
 backup:
-  # s3://BUCKET/PREFIX, or a directory below /backups if "claim" is set.
+  # s3://BUCKET/PREFIX, or a directory below /backups if "claim" is set. Any other would be lost with its pod, and is refused.
   location: ""
   # The location from which a new cluster is restored, and the time; empty for the newest point. Both may stay set.
   restoreFrom: ""
@@ -96,6 +96,7 @@ podLabels: {}
 priorityClassName: ""
 enableServiceLinks: false
 imagePullSecrets: []
+# For backups to S3 on EKS, name an account that is annotated with its IAM role.
 serviceAccountName: default
 securityContext: { fsGroup: 1000 }
 

@@ -170,7 +170,7 @@ final class EnumByNameSerializer<E extends Enum<E>> extends ImmutableSerializer<
             hasWarned = true;
             LoggerFactory.getLogger(EnumByNameSerializer.class)
                     .warn(
-                            "The constant {} of {} was stored before Uitto 0.6. As in those versions, it is read under that name, and not as {}; see docs/operate/upgrade.md.",
+                            "The constant {} of {} was stored before Uitto 0.6. As in those versions, it is read under that name, and not as {}; see \"Steps for older data\" in CHANGELOG.md.",
                             name,
                             type.getName(),
                             names.successorsOf(name));

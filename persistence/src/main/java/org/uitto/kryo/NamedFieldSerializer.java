@@ -213,7 +213,7 @@ final class NamedFieldSerializer<T> extends FieldSerializer<T> {
                 LoggerFactory.getLogger(NamedFieldSerializer.class)
                         .warn(
                                 "Older data lacks the field {} of {}, which is therefore read as {}."
-                                        + " Its initializer may give each replica another result. Uitto 0.5 kept that; see docs/operate/upgrade.md if you rely on that.",
+                                        + " Its initializer may give each replica another result. Uitto 0.5 kept that; see \"Steps for older data\" in CHANGELOG.md if you rely on that.",
                                 field.getName(),
                                 field.getDeclaringClass().getName(),
                                 field.get(object));

@@ -29,6 +29,9 @@ import org.uitto.store.internal.snapshot.SnapshotManifest;
  * expire, together with the erased data of other groups. Blocks its thread.
  *
  * <p>A copy is dropped once every node that may have data of the group confirms that it has none.
+ *
+ * <p>If the last copy is corrupt, it takes the latest intact one, with a warning. If that may predate an erasure, it
+ * logs an error instead, and the copy expires with its chain.
  */
 record LastCopyWriter(PointReader reader, ActorSystem<?> system) {
     void write(BackupWriter writer, PointPlan plan, Set<String> failed) throws IOException {

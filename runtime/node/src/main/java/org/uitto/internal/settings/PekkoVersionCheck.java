@@ -5,7 +5,11 @@ import java.util.List;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.Version;
 
-/** Rejects a Pekko with which Uitto would fail later with a {@code LinkageError}. */
+/**
+ * Rejects a Pekko with which Uitto would fail later with a {@code LinkageError}.
+ *
+ * <p>With mixed versions or Scala suffixes, Pekko itself may fail first, with a {@link NoSuchMethodError}.
+ */
 public final class PekkoVersionCheck {
     private static final String GUIDE = " See \"Pekko versions\" in docs/reference/compatibility.md.";
 

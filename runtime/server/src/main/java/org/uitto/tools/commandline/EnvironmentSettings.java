@@ -21,7 +21,7 @@ import picocli.CommandLine.ParameterException;
 public final class EnvironmentSettings {
     /** The suffix for the description of a {@code --config} option. */
     public static final String DEFAULT =
-            " Default: environment variables such as UITTO_MEMBERS, see docs/operate/deployment.md.";
+            " Default: environment variables such as UITTO_MEMBERS, see docs/reference/deployment.md.";
 
     private static final String NODE = "UITTO_NODE";
     private static final String MEMBERS = "UITTO_MEMBERS";

@@ -71,7 +71,7 @@ public final class ClassShapes {
 
     /** Throws if a value with these schemas needs a migration that the classes of this node no longer have. */
     public void requireMigrations(ClassVersions versions) throws UnreadableBytesException {
-        Optional<String> missing = versions.missingMigration(this::find);
+        Optional<String> missing = isEmpty() ? Optional.empty() : versions.missingMigration(this::find);
         if (missing.isPresent()) {
             throw new UnreadableBytesException(missing.get(), null);
         }

@@ -91,7 +91,7 @@ public final class LocalStoreFiles implements StoreFiles {
         syncEntries(folder);
     }
 
-    /** Makes a folder and the names in it durable, but not the contents of its files. */
+    @Override
     public void syncEntries(String folder) {
         run("fsync", folder, path -> {
             Path next = path;

@@ -30,6 +30,9 @@ public interface StoreFiles {
     /** Makes a folder and its files durable, if it exists. */
     void sync(String folder);
 
+    /** Makes an existing folder and the names in it durable, but not the contents of its files. */
+    void syncEntries(String folder);
+
     /** Deletes a file, or a folder with its contents, if it exists. */
     void delete(String path);
 

@@ -142,7 +142,10 @@ final class PartFiles {
                         }
                         store.delete(savingFolderOf(row, folder));
                     });
-                    store.sync(folder);
+                    if (!all.isEmpty()) {
+                        // The contents are durable, and an fsync of each file would delay those of the log.
+                        store.syncEntries(folder);
+                    }
                     return all;
                 }));
     }

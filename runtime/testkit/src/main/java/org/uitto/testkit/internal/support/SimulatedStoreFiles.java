@@ -2,9 +2,11 @@ package org.uitto.testkit.internal.support;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.uitto.store.internal.StoreException;
@@ -17,6 +19,9 @@ public final class SimulatedStoreFiles implements StoreFiles {
 
     /** The durable length of each file that has changed since its last sync; -1 if it is new. */
     private final NavigableMap<String, Integer> unsynced = new TreeMap<>();
+
+    /** The unsynced files that are links to durable ones, and so need only their names synced. */
+    private final Set<String> durableLinks = new HashSet<>();
 
     public NavigableMap<String, byte[]> byPath() {
         return files;
@@ -54,6 +59,7 @@ public final class SimulatedStoreFiles implements StoreFiles {
 
     @Override
     public void append(String folder, String name, byte[] bytes) {
+        durableLinks.remove(folder + "/" + name);
         unsynced.putIfAbsent(folder + "/" + name, (int) size(folder, name));
         files.merge(
                 folder + "/" + name,
@@ -69,11 +75,19 @@ public final class SimulatedStoreFiles implements StoreFiles {
         byte[] bytes = read(fromFolder, name, 0, (int) size(fromFolder, name));
         delete(toFolder + "/" + toName);
         append(toFolder, toName, bytes);
+        if (!unsynced.containsKey(fromFolder + "/" + name)) {
+            durableLinks.add(toFolder + "/" + toName);
+        }
     }
 
     @Override
     public void sync(String folder) {
         below(unsynced, folder).clear();
+    }
+
+    @Override
+    public void syncEntries(String folder) {
+        below(unsynced, folder).keySet().removeIf(durableLinks::remove);
     }
 
     @Override

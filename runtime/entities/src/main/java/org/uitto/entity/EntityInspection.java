@@ -85,7 +85,10 @@ public final class EntityInspection {
                 .thenApply(reply -> reply.status() == Status.FOUND ? Optional.of(reply.text()) : Optional.empty());
     }
 
-    /** Streams the retained history of an entity, one JSON object per event, deletion, imported snapshot or gap. */
+    /**
+     * Streams the retained history of an entity as JSON objects, whose {@code kind} is {@code event}, {@code snapshot} (imported),
+     * {@code deleted} or {@code gap} (not retained).
+     */
     public Source<String, NotUsed> events(String entityId) {
         ShardingEnvelope.checkId(entityId);
         return Source.<Optional<HistoryPosition>, String>unfoldAsync(

@@ -21,7 +21,7 @@ import org.uitto.entity.internal.routing.EntityTypeRouter;
  *       size of an event or the memory limit. So is a plain {@code ReplicatedBehavior} whose group has discarded any events, unless it was
  *       deleted since, because its gaps cannot be detected.
  *   <li>A deleted entity stays deleted, and of a recreated one only the latest life counts. An imported one starts from its imported
- *       snapshot.
+ *       snapshot. One whose recomputed state counts as deleted is removed.
  *   <li>It covers the entities that exist on the leader. Use {@link #only} for one that a faulty {@code isDeleted} has deleted, or that
  *       only a follower has.
  * </ul>

@@ -96,7 +96,7 @@ public final class EntityRef<Command>
 
     /**
      * Sends a command, which takes effect at most once. It is retried until the group has completed no command of this process for
-     * {@code uitto.proxy.give-up-after}, and then becomes a dead letter in this actor system.
+     * {@code uitto.proxy.give-up-after}, and then becomes a dead letter in this actor system. Its {@code replyTo} then gets nothing.
      */
     @Override
     public void tell(Command command) {

@@ -20,7 +20,8 @@ import java.lang.annotation.Target;
  * {@code @KeepEvents} retains earlier values.
  *
  * <p>The stored names of indexes and keys consist of their fields, as in {@code by.lastName.firstName}, {@code email.ignore-case} and
- * {@code ref:Pet:ownerId:Owner}. One with more than 80 characters, or with others than ASCII, is shortened and gets a hash.
+ * {@code ref:Pet:ownerId:Owner}. One with more than 80 characters, or with others than ASCII, is shortened and gets a hash. Renaming a
+ * field with {@code @Formerly} keeps these names. The compatibility test checks the name of a table, and its versions.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

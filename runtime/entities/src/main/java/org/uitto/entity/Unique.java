@@ -29,7 +29,7 @@ import org.apache.pekko.annotation.InternalApi;
  *       afterwards.
  * </ul>
  *
- * <p>An erasure removes the entity's present and former keys from all disks.
+ * <p>An erasure removes the entity's present and former keys from all disks. With the disk store, it rewrites the index for that.
  *
  * @param <State> the state type of the entities
  */

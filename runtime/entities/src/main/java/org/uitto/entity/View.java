@@ -18,9 +18,9 @@ import org.uitto.entity.internal.view.ViewLimitException;
  * }</pre>
  *
  * <p>Each replica calls the function, on any thread, so it must depend only on its arguments. It is not called for an entity without events,
- * a deleted one, or a null state. A command is rejected if the function would throw for the new state, or the rows would exceed a limit.
- * While it throws for an existing state, queries fail and the entities keep working. A view that is disabled or being built on the leader
- * rejects no command because its function throws.
+ * a deleted one, or a null state. A command is rejected if the function would throw for the new state, or the rows would exceed a limit
+ * that the old rows did not exceed. While the function throws for an existing state, queries fail and the entities keep working. A view
+ * that is disabled or being built on the leader rejects no command because its function throws.
  *
  * @param <State> the state type of the entities
  * @param <Value> the type of the rows' values, which are serialized like states

@@ -40,6 +40,10 @@ import org.uitto.replicated.ReplicationException;
  * {@link #prefix}, and a key that starts with them counts as equal to them. A bound must not contain an enum constant, because keys sort by its name.
  * A query fails with {@link ReplicationException.Rejected} if a part has another kind than in all rows. That check covers the rows that
  * share the earlier parts, and ignores null. So if a view mixes kinds in one part, precede it with a part that names the kind.
+ * With several groups, the check costs a count or an empty page one more read of each group for every part.
+ *
+ * <p>Select enum constants with {@link #prefix} or {@link #prefixes}, or put their rank into the key. To bound their names, pass
+ * {@code name()}.
  *
  * <p>A page and a count are each read from one state of each group; distinct values and the skipping of rows may take many reads.
  *
@@ -262,7 +266,8 @@ public final class ViewQuery<Value> {
 
     /**
      * Reads the different values of the key part that follows the {@link #prefix}, in the order of the query and as {@link Key#parts} returns
-     * them. For more, repeat it with the last one as an exclusive bound.
+     * them. For more, repeat it with the last one as an exclusive bound. Each value costs a seek. The disk store caches about 6,000 of
+     * these until it next writes its changes.
      *
      * @param limit the maximum number of values, from 1 to {@value #MAX_DISTINCT_VALUES}
      * @throws IllegalArgumentException if the limit is invalid, or the query has {@link #prefixes} or {@link #skip}

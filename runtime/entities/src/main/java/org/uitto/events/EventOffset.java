@@ -15,7 +15,7 @@ import org.uitto.log.Lineage;
  * The text form is {@code "4711"}, or {@code "4711.2"} if only the first two events of that entry were read. The offset
  * of a stream over several groups contains a position for each, as in {@code "4711:300/4711/0"}, where the leading 4711
  * is the position of the last event read. If a split has created that event's group, the leading number is raised above all indexes of the
- * groups that owned the entity before, so the offsets of one entity's events always increase.
+ * groups that owned the entity before, by 10<sup>14</sup> for each split, so the offsets of one entity's events always increase.
  *
  * <p>An offset from a stream also names the {@linkplain Lineage history} that wrote the entry, as in
  * {@code "4711:830271645"}, so that a stream can detect that a restore or a recovery has cut it. Store the whole text.

@@ -6,6 +6,7 @@
  *
  * <ul>
  *   <li>{@code ask} needs {@code AskPattern._} and an implicit {@code ActorSystem}. An {@code EntityRef} is a {@code RecipientRef}.
+ *       To read, delete or list entities, use the Java API of {@code sharding.asJava}.
  *   <li>The compiler does not check the event type of an effect that ends with {@code thenReply} or {@code thenRun}; a wrong one rejects
  *       the command.
  *   <li>{@code thenReply} infers its state from the expected type, so declare the result type of the method.
@@ -20,6 +21,10 @@
  * {@code PriorityQueue, BitSet}, and the hash, linked and tree sets and maps. A sorted collection needs the default ordering of a number, a
  * string, a {@code FiniteDuration}, a {@code Comparable} or {@code Ordered} class, or a pair or triple of these; or its reverse; or an
  * object that extends {@code Ordering} and {@code KryoSerializable}.
+ *
+ * <p>The values of an {@code Enumeration}, and the cases of an enum that have no parameters, are stored by name. A case object is read as
+ * the same instance. A state of {@code val}s and {@code lazy val}s with immutable values is never copied; one with a mutable collection is
+ * copied for each handler.
  */
 @NullMarked
 package org.uitto.scaladsl;

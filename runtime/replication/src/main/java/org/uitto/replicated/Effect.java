@@ -81,7 +81,8 @@ public class Effect<Event, State> {
 
     /**
      * Sends a durable message. Unlike a side effect, it is committed with the events, and takes effect exactly once, in order for each
-     * sender and receiver. If the outbox is full, the command fails with {@link ReplicationException.OutboxFull}.
+     * sender and receiver. If the outbox is full, the command fails with {@link ReplicationException.OutboxFull}. In a trace, the
+     * receiver's span is a child of the sender's.
      *
      * @param receiver an {@code EntityRef}, or a reference from {@code Raft.start} or {@code Raft.ref}
      * @param message a serializable command of the receiver

@@ -16,7 +16,8 @@ import org.uitto.text.internal.Durations;
  *
  * <p>Each timer has a key, and a later timer replaces an earlier one with the same key. Timers of {@linkplain
  * org.uitto.entity entities} are identified by the class and the {@code toString} of their keys, so a timer whose key
- * prints differently on another node restarts after a leader change.
+ * prints differently on another node restarts after a leader change. A running timer is replaced if a later state returns its key with
+ * another time or interval.
  *
  * <p>An entity's deadlines are stored in the log, so they also fire while it is passivated, and each firing of {@link #every} writes an
  * entry. It has no timers before its first event or while its state is null, and a changed {@code timers} method applies from its next

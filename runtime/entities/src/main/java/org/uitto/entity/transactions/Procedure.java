@@ -29,7 +29,7 @@ import org.uitto.kryo.KryoSerializable;
  * <p>The result may contain what the JDK's collections and collectors return, such as {@code values()}, {@code subList} or a
  * {@code Map.Entry}; the caller gets a copy. For the reply of a write, return its {@link Pending} itself. A result that contains one, is
  * too large or is not serializable causes an {@code IllegalStateException}, as do a write in a read, a request that bypasses {@code tx},
- * and a run beyond its limits.
+ * and a run beyond its limits. The same is refused wherever it runs.
  *
  * @param <R> its result, which must be serializable
  */
@@ -44,7 +44,8 @@ public interface Procedure<R> extends KryoSerializable {
      * 12 frames from the replica.
      *
      * <p>A procedure that waits, or loops without using {@code tx}, stops its log, and is logged as a {@code Slow handler} after 1 s. A
-     * slow read is also sent to the other replicas. In a simulation, each use of {@code tx} counts as 1 µs.
+     * slow read is also sent to the other replicas. In a simulation, each use of {@code tx} counts as 1 µs. A run in the
+     * caller's process uses Pekko's blocking dispatcher, delays no log, and has only its timeout.
      */
     R run(Transaction tx);
 }

@@ -117,7 +117,7 @@ public interface Transaction extends Writes {
      *
      * <p>What the procedure keeps must fit on the node's heap. A failed entity, an erasure or a full heap fails it with {@code Rejected},
      * and the timeout with {@code NotLeader}. Cancelling its result ends it. If its node stops, it starts again on another. A node runs
-     * four at a time, and further ones are retried.
+     * four at a time, and further ones are retried. {@code list}, {@code rows} and {@code all} keep their limits.
      */
     default <T> Stream<Map.Entry<String, T>> stream(EntityTypeKey<RecordCommand<T>> type) {
         throw new UnsupportedOperationException("stream");

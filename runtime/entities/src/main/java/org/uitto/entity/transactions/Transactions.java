@@ -103,7 +103,8 @@ public final class Transactions {
      * Kryo id preserves. {@code NotLeader} and {@code Overloaded} do not keep an earlier call from taking effect.
      *
      * <p>The lookup of the key costs a round trip, except for a procedure in the only log, and another one after a type has moved out of a
-     * log. After {@link #in}, a repeat must name the same log.
+     * log. After {@link #in}, a repeat must name the same log, and no other is asked unless a type of the transaction has moved out
+     * of it.
      *
      * <p>A result takes about 45 bytes for each entity whose erasure would drop it. One with more than 1,000 takes none, and any erasure in
      * its log drops it. The reply of a {@code Pending} is dropped only with its own entity, and null never.
@@ -272,14 +273,16 @@ public final class Transactions {
      * Runs a function that reads and writes, commits its writes, and returns its result. It blocks, so do not call it in an actor. A handler is refused.
      *
      * <p>An attempt conflicts if a record, a reply or the owner of a unique key has changed, or an entity that was in the result of a query
-     * or now has a row in its range. Replies are compared in serialized form, so one that contains the time always conflicts. Reads outside
-     * the transaction are not checked, and it may use a {@code Sequence}.
+     * or now has a row in its range. Replies are compared in serialized form, so one that contains the time always conflicts. A reply with a list
+     * that is made from a hash table can cost a second attempt after its entity was reloaded. Reads outside the transaction are not
+     * checked, and it may use a {@code Sequence}.
      *
      * <ul>
      *   <li>Queries are linearizable. A limit shortens the protected range, except with {@code prefixes}, and a page protects the earlier
      *       pages too.
      *   <li>A query also conflicts after a change of leader, an erasure in its type or about 50,000 changes of it, and may after a minute.
-     *   <li>Beyond 50,000 prefixes and entities, or if the leader lacks the view, a query protects its whole type.
+     *   <li>Beyond 50,000 prefixes and entities, or if the leader lacks the view, a query protects its whole type. So does a count while
+     *       the leader runs Uitto 0.8.
      * </ul>
      *
      * <p>An attempt may see values from different moments, but then it neither commits, nor returns, nor throws. If these form a cycle, its

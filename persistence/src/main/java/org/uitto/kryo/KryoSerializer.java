@@ -21,6 +21,8 @@ import org.uitto.kryo.internal.schema.RegisteredType;
  *
  * <p>It is not bound to {@code java.lang.Record}, because that would be ambiguous with other bindings. Artery's direct
  * buffers are copied, so that there is only one validating reader.
+ *
+ * <p>Only Pekko caches actor references, because another cache would have to track stopped actors.
  */
 public final class KryoSerializer extends SerializerWithStringManifest implements ByteBufferSerializer {
     private static final String IDENTIFIER =

@@ -8,6 +8,8 @@ import java.util.OptionalLong;
  * another, which inherits the log up to some index and continues differently from there. A log index therefore identifies an entry only
  * together with the id of a history.
  *
+ * <p>Two history ids collide with a probability of one in a billion.
+ *
  * @param histories empty if the lineage is not known; the last is the current history
  */
 public record Lineage(List<History> histories) {

@@ -16,6 +16,8 @@ import org.uitto.log.Payloads;
  *
  * <p>A released array is reused, so entries that were {@linkplain #store stored} here must only be handed out as
  * copies. Owned by one log; not thread-safe.
+ *
+ * <p>Memory outside the heap would gain no more, and must be freed manually.
  */
 final class PooledLogEntryStorage {
     /** Slightly less than half of G1's smallest region, the size from which arrays are humongous. */

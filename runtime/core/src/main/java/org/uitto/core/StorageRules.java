@@ -25,6 +25,9 @@ import org.uitto.log.internal.NodeIncarnation;
  * a node announces to its peers in a hello. The node votes only if they know it by that id; otherwise it must rejoin,
  * see {@link NewcomerRules}. The leader's side is in {@link LeaderRejoinRules}.
  *
+ * <p>A peer may confirm a first storage although its log already names that storage. Refusing would block a group whose
+ * first leader loses its disk early.
+ *
  * @param node the view of this node
  * @param state the state before the decision
  */

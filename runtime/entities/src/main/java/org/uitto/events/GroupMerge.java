@@ -25,6 +25,9 @@ import org.uitto.entity.internal.layout.Split;
  *
  * <p>Reading a group and looking up the layout are <i>tasks</i>: sources that are merged as they are added. They run in the
  * stream's actor, so the fields need no locks.
+ *
+ * <p>A stream that resumes with a waiting group searches the parent's log for the next cut, and so reads that backlog
+ * twice.
  */
 final class GroupMerge {
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);

@@ -15,6 +15,9 @@ import org.uitto.replicated.internal.shared.SharedLog;
 /**
  * The per-group meters of a node, or of a client for the groups that it has sent commands to. If there are more groups
  * than the limit, the first ones in {@link #ORDER} get meters, so all nodes choose the same. Not thread-safe.
+ *
+ * <p>The groups with their own meters are selected by name. By their order of starts, a group could have meters on its
+ * followers and none on its leader.
  */
 final class GroupMeterRegistry {
     private static final String GROUP = "group";

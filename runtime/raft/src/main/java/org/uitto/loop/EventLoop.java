@@ -29,6 +29,9 @@ import scala.concurrent.CanAwait;
  *
  * <p>If a task blocks, the loop continues on a new thread: at once if it blocks through {@code scala.concurrent.Await} or
  * {@code blocking}, and otherwise when the {@link StallDetector} notices it.
+ *
+ * <p>Stages of 1 ms would need nearly twice the socket writes, and stages of 16 ms gain nothing. Nor does an I/O stage
+ * before the handlers gain anything with several busy groups.
  */
 final class EventLoop {
     /** The time after which a stage starts no further task, so that it cannot starve the others or the sockets. */

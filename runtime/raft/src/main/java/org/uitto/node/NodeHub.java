@@ -45,6 +45,8 @@ import org.uitto.role.internal.RaftInput.PeerEnvelope;
  *
  * <p>It also runs crash detection for the nodes that lead any of the groups, and notifies all groups when one of them
  * crashes.
+ *
+ * <p>Without batching, the hello messages of a start would take longer than an election timeout.
  */
 @InternalApi
 public final class NodeHub extends AbstractBehavior<NodeHub.Message> {

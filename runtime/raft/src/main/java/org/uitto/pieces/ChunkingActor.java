@@ -29,6 +29,8 @@ import org.uitto.pieces.PieceMessage.Chunk;
  * Splits messages that exceed the frame size into chunks for the chunking actor of another system, and reassembles
  * incoming ones. At most one urgent and one normal message are in transfer to each system, each with a few chunks in
  * flight. Like remoting, it delivers at most once and keeps no state for a lost message; the sender retries.
+ *
+ * <p>Replies and event pages are dropped while too many of them are queued.
  */
 final class ChunkingActor extends AbstractBehavior<Object> {
     /** The actor's name in every system. */

@@ -29,7 +29,12 @@ import org.uitto.tools.sql.SqlDatabase;
 import org.uitto.tools.sql.SqlDatabase.Field;
 import org.uitto.tools.sql.SqlFailure;
 
-/** Copies entity types into the tables of an SQL database, once. Blocks. */
+/**
+ * Copies entity types into the tables of an SQL database, once. Blocks.
+ *
+ * <p>The types that are not copied get no empty tables, which a query that is built from a string would take for real
+ * ones.
+ */
 final class SqlCopy {
     /** Receives the share of the copy that is done, and its number of rows. */
     interface Progress {

@@ -30,7 +30,12 @@ import org.uitto.replicated.internal.part.TransactionCounters;
 import org.uitto.replicated.internal.part.TransactionOutcome;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 
-/** One call of {@link Transactions#call} or {@link Transactions#read}. Its steps follow each other on any thread. */
+/**
+ * One call of {@link Transactions#call} or {@link Transactions#read}. Its steps follow each other on any thread.
+ *
+ * <p>It serializes the procedure even for a local leader, so that a test on one node refuses what a cluster would, and
+ * each run has a fresh copy of the arguments.
+ */
 final class ProcedureCaller<R> implements TransactionSender.RequestFactory {
     private static final Logger LOG = LoggerFactory.getLogger(ProcedureCaller.class);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);

@@ -34,6 +34,8 @@ import org.uitto.text.internal.Durations;
 /**
  * Tells a new cluster, which may restore a backup, from one in which this node has lost its disk. Runs once, before the node's actors start, and
  * blocks its thread.
+ *
+ * <p>The record of a join in the backup location cannot replace this check, because that location may be read-only.
  */
 final class RunningClusterCheck {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);

@@ -30,6 +30,9 @@ import org.uitto.replicated.internal.shared.SharedLog;
 /**
  * The steps of a {@link RetirementOperation} that concern shared logs. Each is idempotent.
  *
+ * <p>They run between the steps that mark and delete a type's own groups. An interrupted retirement thus keeps the name
+ * from starting elsewhere before the other groups have forgotten it.
+ *
  * @param purges queries the progress of an erasure by its group and its id
  */
 record PartRetirement(

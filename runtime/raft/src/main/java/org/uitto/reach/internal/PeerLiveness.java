@@ -25,6 +25,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Probing only after traffic would miss a reply that is lost just after a probe, because Artery records its last use
  * only to within a second, and counts probes as use.
+ *
+ * <p>A stream without a connection gets no probes, but is restarted too. That recovers one whose socket could not be
+ * created at the limit of open files, for which Pekko would wait forever.
  */
 final class PeerLiveness {
     static final Duration TICK = Duration.ofMillis(500);

@@ -18,7 +18,12 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBufferManager;
 
-/** The options that all stores of a node share, and with them one memory budget. */
+/**
+ * The options that all stores of a node share, and with them one memory budget.
+ *
+ * <p>Unpartitioned filters and indexes would save a quarter of a read's CPU time, but once they exceed the budget, each
+ * read would load hundreds of KiB.
+ */
 final class RocksOptions implements AutoCloseable {
     private static final long FILE_BYTES = 32 << 20;
     private static final int FILTER_BITS_PER_KEY = 10;

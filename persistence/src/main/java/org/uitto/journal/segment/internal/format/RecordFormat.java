@@ -12,6 +12,9 @@ import org.uitto.journal.segment.RecordType;
  * <p>The checksum is the CRC-32C of the four bytes before the record (the checksum of the previous record or of the
  * segment header), the segment number, the record's offset and the record itself. So a record is valid only at its own
  * position, and any record can be verified with just the four bytes before it.
+ *
+ * <p>A stale record directly after the last new one passes as valid with a probability of one in four billion per
+ * restart.
  */
 public final class RecordFormat {
     public static final int LENGTH = 0;

@@ -19,6 +19,9 @@ import org.uitto.journal.segment.internal.index.Segment;
  *
  * <p>The file of a removed segment is reused if there is one; otherwise a new file is filled with zeros. A writer that
  * needs the file before it is filled does not wait: if the disk has ample space, it uses the sparse file.
+ *
+ * <p>The fsync of a growing file would also have to write metadata, and filling every file with zeros would double the
+ * bytes written. Until there are files to reuse, the filling competes with the log for the disk.
  */
 public final class SegmentAllocator implements Closeable {
     /** The free space, in full segments beyond the reserve, that is required to use a sparse file. */

@@ -55,6 +55,9 @@ import scala.jdk.javaapi.CollectionConverters;
  * Writes the values of one declared type as JSON from which SQL reads them exactly, and describes their
  * {@link Column}. Only integers and finite doubles are JSON numbers, because a parser may round others. Hash tables
  * are sorted, because SQL compares lists and maps by position. Not thread-safe.
+ *
+ * <p>An {@code Instant} does not become a {@code TIMESTAMPTZ}, which lacks the nanoseconds. DuckDB's date functions do
+ * not take {@code TIMESTAMPTZ_NS}.
  */
 abstract class ColumnWriter {
     private static final String TIMESTAMP_NS = "TIMESTAMP_NS";

@@ -27,6 +27,9 @@ import org.uitto.replicated.internal.protocol.Rejection;
 /**
  * Rejects each decision of one table after which a reference would lack its parent; see {@code
  * docs/internals/mechanisms/transactions.md#tables}. Used on the replica's thread.
+ *
+ * <p>The disk store loads the parents of a changed child together with the command. The search for a child of a deleted
+ * parent blocks the replica.
  */
 final class ReferenceCheck implements PartCheck {
     private final EntityTypeKey<?> type;

@@ -38,7 +38,12 @@ import org.uitto.replicated.internal.behavior.HandlerRunner;
 import org.uitto.replicated.internal.machine.StateMachineContext;
 import org.uitto.tls.internal.operator.OperatorAccess;
 
-/** Previews and commits a {@link Repair}. The leader keeps nothing between the two, so a failover may separate them. */
+/**
+ * Previews and commits a {@link Repair}. The leader keeps nothing between the two, so a failover may separate them.
+ *
+ * <p>The code of a preview covers the serialized state. If a new leader serializes an equal state differently, the
+ * operator needs another preview.
+ */
 public final class RepairHandler<Command> {
     private static final Logger LOG = LoggerFactory.getLogger(RepairHandler.class);
 

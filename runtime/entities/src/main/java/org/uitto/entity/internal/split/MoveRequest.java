@@ -28,7 +28,12 @@ import org.uitto.replicated.internal.machine.CallScheduler.FindCalls;
 import org.uitto.replicated.internal.machine.CallScheduler.FoundCalls;
 import org.uitto.text.internal.Durations;
 
-/** The caller's side of one move: checks it, records it in the layout, and waits until the {@link SplitCoordinator} has ended it. */
+/**
+ * The caller's side of one move: checks it, records it in the layout, and waits until the {@link SplitCoordinator} has
+ * ended it.
+ *
+ * <p>It refuses a type with scheduled calls. A call that is scheduled between that check and the cut is parked.
+ */
 public final class MoveRequest {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);

@@ -16,7 +16,13 @@ import org.uitto.entity.internal.routing.MoveCommand;
 import org.uitto.internal.admin.SplitChecks;
 import org.uitto.replicated.Consistency;
 
-/** The steps in which a move differs from another split, for the {@link SplitCoordinator}. Each is idempotent, and fails with the reason why it is not complete. */
+/**
+ * The steps in which a move differs from another split, for the {@link SplitCoordinator}. Each is idempotent, and fails
+ * with the reason why it is not complete.
+ *
+ * <p>The parent's replica sends each chunk itself. The coordinator's request needs no operator's certificate, so it
+ * must not return states.
+ */
 record MoveSteps(EntityNode node, EntityTypeKey<?> key, Split split) {
     static final Duration TIMEOUT = Duration.ofSeconds(10);
 

@@ -31,6 +31,9 @@ import org.uitto.store.internal.rows.StoredRows;
 /**
  * The store below the {@link DiskRecords} of one replica, from a snapshot until another is restored. A background task opens it. From its first
  * committed state on, it belongs to the replica's thread.
+ *
+ * <p>Writing the changes after 2 MiB, before the garbage collector copies them, would take more CPU time for each
+ * command.
  */
 public final class DiskStore implements StoredRows.Source {
     /** The stores in use in this JVM, whose changes share a part of the heap. */

@@ -24,6 +24,8 @@ import org.uitto.replicated.internal.protocol.Rejection;
 /**
  * A foreign key; see {@code docs/internals/mechanisms/transactions.md#tables}. Thread-safe.
  *
+ * <p>The constraints that it adds need protocol version 9, because a leader of Uitto 0.8 would still allow deletions.
+ *
  * @param view the index of the children, whose keys start with the field's value
  * @param constraintName that of the constraint without keys, which both types store so that each leader knows of the reference
  */

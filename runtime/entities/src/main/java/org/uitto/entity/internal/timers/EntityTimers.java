@@ -26,7 +26,11 @@ import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.effect.Step;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Fires the timers of entities on the leader, in the order of their deadlines. */
+/**
+ * Fires the timers of entities on the leader, in the order of their deadlines.
+ *
+ * <p>A stored timer is identified by its key, because the order of an entity's timers may differ between processes.
+ */
 public final class EntityTimers<Command> {
     private static final Logger LOG = LoggerFactory.getLogger(EntityTimers.class);
 

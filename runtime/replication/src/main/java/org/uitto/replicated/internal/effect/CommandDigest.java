@@ -42,7 +42,8 @@ import scala.math.ScalaNumber;
  * Computes what tells one command from another, alike in every JVM. Results are stored, so the algorithm must not change.
  *
  * <p>The content is unaffected by most class changes: a class counts by its explicit Kryo id or else, like a field or constant, by its first name, and a field
- * not at all while it has the value that old data reads as. Actor references do not count. The order of elements counts, except in a set
+ * not at all while it has the value that old data reads as. No hash survives a removed field or a Jackson migration.
+ * Actor references do not count. The order of elements counts, except in a set
  * or map whose declared type promises none. A <em>place</em> is the hash of a class, one of its fields, and a nesting depth in that field.
  */
 public final class CommandDigest {

@@ -6,6 +6,9 @@ import java.util.function.LongSupplier;
 /**
  * The limits that all proxies of one actor system share, so that thousands of them cannot overload the nodes together.
  * A few proxies never reach them. Thread-safe.
+ *
+ * <p>The first query after a proxy has lost or begun to suspect its leader is never deferred. It subscribes the proxy
+ * to the next change of leader, so a failover does not depend on the retries.
  */
 public final class ProxyLimits {
     private final SendWindow window;

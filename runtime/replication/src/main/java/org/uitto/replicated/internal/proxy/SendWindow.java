@@ -13,6 +13,8 @@ import java.util.function.LongSupplier;
  *
  * <p>A fixed window would limit the throughput on slow networks, and one batch per proxy would cost a single group its
  * pipelining.
+ *
+ * <p>A batch keeps its place only for a limited time, so that groups without a leader cannot block the others.
  */
 final class SendWindow {
     /** The longest time for which a batch waits for a permit, or keeps others waiting. */

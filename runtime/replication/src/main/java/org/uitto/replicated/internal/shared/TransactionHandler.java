@@ -32,6 +32,8 @@ import org.uitto.replicated.internal.tracing.CommandTracer.Handling;
 /**
  * Turns a {@link Transact} into one decision. It passes each step to its part, on the state after the previous step, and an abort drops the
  * result. Used on the replica's thread.
+ *
+ * <p>Each read is a request of its own, because sending the reads of a retry together gains no throughput.
  */
 final class TransactionHandler {
     private static final int HASH_BYTES = 16;

@@ -8,6 +8,8 @@ import org.uitto.replicated.internal.protocol.ShortestRoundTrip;
  * Decides when a leader passes its new entries to Raft. A round of replication costs the nodes far more than an entry in it. While
  * they are saturated, a few entries therefore wait until the earlier commands are committed, and share a round with the batches of
  * other proxies. A group that is merely distant keeps its pipelining. Not thread-safe.
+ *
+ * <p>Combining only the batches that are in the mailbox together would gain nothing measurable.
  */
 public final class ProposalThrottle {
     /** This many commands are worth a round of their own. */

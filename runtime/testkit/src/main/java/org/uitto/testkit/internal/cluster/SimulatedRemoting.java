@@ -24,6 +24,8 @@ import org.uitto.role.internal.RaftInput.PeerEnvelope;
 /**
  * Carries all messages of one process over the simulated network. A node's host name is its id. Messages are not serialized, but the
  * references among their components arrive as remote ones, so that replies cross the network too.
+ *
+ * <p>Only Raft messages are duplicated, and the operator's links have no faults.
  */
 final class SimulatedRemoting implements Remoting {
     private final SimulatedCluster cluster;

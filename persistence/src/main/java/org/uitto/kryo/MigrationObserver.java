@@ -12,11 +12,13 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
+import org.uitto.kryo.internal.ConstructorFlow;
 import org.uitto.kryo.internal.RecordAnalysis;
 import org.uitto.kryo.internal.StructuralChecksum;
 import org.uitto.kryo.internal.release.ClassVersions;
+import org.uitto.kryo.internal.release.MigrationRules;
+import org.uitto.kryo.internal.release.MigrationRules.Rule;
 import org.uitto.kryo.internal.release.Reading;
 import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.kryo.internal.schema.ClassSchema;
@@ -25,8 +27,9 @@ import org.uitto.kryo.internal.schema.RecordField;
 
 /**
  * Observes the records of one class that a replica reads. If the constructor changes a stored value, the data still needs that code: it is
- * reported as an old version, and the change is recorded in {@link ClassVersions}. If an earlier release has recorded such a change that
- * this one can no longer make, or if the change is another each time, the data is refused. One per serializer and Kryo instance.
+ * reported as an old version, and the change is recorded in {@link ClassVersions}. The data is refused if an earlier release has recorded
+ * such a change that this one can no longer make, if the change is another each time, or if it breaks the {@link MigrationRules}. One per
+ * serializer and Kryo instance.
  */
 @SuppressWarnings("ReferenceEquality") // Schemas are interned, and a miss only repeats a lookup.
 final class MigrationObserver {
@@ -46,7 +49,6 @@ final class MigrationObserver {
     private @Nullable ClassSchema latestSchema;
     private @Nullable ClassVersions latestVersions;
     private int latestCount;
-    private boolean hasWarned;
     private List<Reading> earlier = List.of();
 
     MigrationObserver(
@@ -103,10 +105,7 @@ final class MigrationObserver {
         }
         // Commands that arrive directly have no such listener.
         for (int i = 0; i < earlier.size() && kryo.readContext().versionListener() != null; i++) {
-            requireMigration(earlier.get(i), values, dropped);
-            if (!hasWarned && !ClassVersions.mayMigrate(type)) {
-                warnIfUnfilled(earlier.get(i), values);
-            }
+            requireMigration(earlier.get(i), values, dropped, visible.rules());
         }
         if (!dropped.isEmpty()) {
             requireInputs(written, dropped);
@@ -114,36 +113,87 @@ final class MigrationObserver {
         if (ClassVersions.mayMigrate(type)) {
             for (int i = 0; i < fields.length; i++) {
                 if (!hasValue(record, i, values[i])) {
-                    requireRepeatable(values, i);
+                    if (isChecked(i)) {
+                        requireRepeatable(values, i);
+                        requireDeclared(record, written, i, visible.rules());
+                    }
                     kryo.readContext().reportOtherVersion(type);
-                    recordChange(record, values, written, i);
+                    // A command must not keep the rollback of such a release from reading its data.
+                    if (kryo.readContext().versionListener() != null || !isUndeclared(written, i, visible.rules())) {
+                        recordChange(record, values, written, i);
+                    }
                 }
             }
         }
     }
 
     /** A command that arrives directly has no listener for versions. Only the leader reads it, so it may get any value. */
-    private void requireRepeatable(Object[] values, int field) {
-        if (kryo.readContext().versionListener() == null) {
-            return;
-        }
+    private boolean isChecked(int field) {
         SerializerBindings bindings = KryoCodec.of(kryo).bindings();
-        String name = type.getName() + "." + fields[field].name();
-        if (bindings.isUnchecked(name) || bindings.isUnchecked(type.getName())) {
-            return;
-        }
+        return kryo.readContext().versionListener() != null
+                && !bindings.isUnchecked(nameOf(field))
+                && !bindings.isUnchecked(type.getName());
+    }
+
+    private String nameOf(int field) {
+        return type.getName() + "." + fields[field].name();
+    }
+
+    private void requireRepeatable(Object[] values, int field) {
         Optional<String> refusal = versions.repeatedReads()
                 .refusal(
-                        name,
+                        nameOf(field),
                         () -> constructor.apply(copiesOf(values)),
-                        (first, second) -> isSame(field, first, second, bindings));
+                        (first, second) -> isSame(field, first, second));
         if (refusal.isPresent()) {
             throw new KryoException(refusal.get());
         }
     }
 
+    /**
+     * Refuses a value that the constructor has computed for a stored field of its own version: the release before would read the result, and
+     * update only the inputs. It also refuses a value that each further read would change again.
+     */
+    private void requireDeclared(Record record, ClassSchema written, int field, MigrationRules rules) {
+        FieldSchema part = own.parts().get(field);
+        if (isUndeclared(written, field, rules)) {
+            List<String> inputs = ConstructorFlow.of(type).inputsOf(part.name());
+            throw new KryoException("The constructor of " + type.getName() + " computes the stored " + part.name()
+                    + " anew from " + String.join(", ", inputs) + ". Declare this migration with @SchemaVersion("
+                    + (own.version() + 1) + "); see docs/reference/class-changes.md");
+        } else if (own.constantOf(part).isEmpty()
+                && rules.applies(Rule.DECLARED, part, written, own)
+                && changesAgain(record, field)) {
+            throw new KryoException("The constructor of " + type.getName() + " changes the stored " + part.name()
+                    + " each time that it is read. Fill a new field only while that has its default instead;"
+                    + " see docs/reference/class-changes.md");
+        }
+    }
+
+    private boolean isUndeclared(ClassSchema written, int field, MigrationRules rules) {
+        FieldSchema part = own.parts().get(field);
+        return !ConstructorFlow.of(type).inputsOf(part.name()).isEmpty()
+                && written.version() == own.version()
+                && written.parts().stream().anyMatch(part::isSameField)
+                && rules.applies(Rule.DECLARED, part, written, own);
+    }
+
+    private boolean changesAgain(Record record, int field) {
+        try {
+            Object[] results = new Object[fields.length];
+            for (int i = 0; i < results.length; i++) {
+                results[i] = fields[i].getter().invoke(record);
+            }
+            return !isSame(field, record, constructor.apply(copiesOf(results)));
+        } catch (Throwable e) {
+            ApplicationExceptionPolicy.contain(e); // A failed copy shows no difference.
+            return false;
+        }
+    }
+
     /** Equal hash tables may have other bytes, and their elements may lack {@code equals}. */
-    private boolean isSame(int field, Record first, Record second, SerializerBindings bindings) {
+    private boolean isSame(int field, Record first, Record second) {
+        SerializerBindings bindings = KryoCodec.of(kryo).bindings();
         try {
             Object expected = fields[field].getter().invoke(first);
             return hasValue(second, field, expected)
@@ -189,39 +239,28 @@ final class MigrationObserver {
         }
     }
 
-    private void requireMigration(Reading reading, Object[] values, List<FieldSchema> dropped) {
+    private void requireMigration(Reading reading, Object[] values, List<FieldSchema> dropped, MigrationRules rules) {
         boolean isNested = !reading.oldSchemas().isEmpty();
-        // Otherwise, a class with both fields and no code may be the release before the migration.
-        Stream<FieldSchema> unused = isNested && !ClassVersions.mayMigrate(type)
-                ? withValues(values).stream().mapToObj(own.parts()::get)
-                : Stream.empty();
-        Optional<String> source = Stream.concat(dropped.stream(), unused)
-                .filter(reading::hasInput)
-                .map(FieldSchema::name)
-                .filter(name -> !kryo.schemas().isRemovedWithoutMigration(own.id(), name))
-                .findFirst();
-        for (int i = 0; i < fields.length && source.isPresent(); i++) {
-            if (reading.hasOutput(own.parts().get(i))
-                    && (isNested ? oldSchemas().containsAll(reading.oldSchemas()) : isDefault(values, i))) {
-                throw new KryoException("In such data, an earlier release has filled " + fields[i].name() + " of "
-                        + type.getName() + " from " + source.get() + ". " + ClassVersions.remedy(source.get()));
-            }
-        }
-    }
-
-    /** The class may be that of a rollback, which must serve. All stored fields are kept, so the migration can be restored. */
-    private void warnIfUnfilled(Reading reading, Object[] values) {
         for (int i = 0; i < fields.length; i++) {
-            if (reading.hasOutput(own.parts().get(i))
-                    && isDefault(values, i)
-                    && withValues(values).stream().mapToObj(own.parts()::get).anyMatch(reading::hasInput)) {
-                hasWarned = true;
-                LoggerFactory.getLogger(MigrationObserver.class)
-                        .warn(
-                                "Another release has filled {} of {} from {}, but this one reads its default in stored data. Unless this is a rollback, restore that code until \"uitto status\" shows no old version of the class.",
-                                fields[i].name(),
-                                type.getName(),
-                                reading.inputs());
+            FieldSchema output = own.parts().get(i);
+            if (!reading.hasOutput(output)
+                    || !(isNested ? oldSchemas().containsAll(reading.oldSchemas()) : isDefault(values, i))) {
+                continue;
+            }
+            boolean isCodeGone = (isNested && !ClassVersions.mayMigrate(type))
+                    || (!reading.isNewerThan(own)
+                            && rules.isNotComputed(output, own)
+                            && rules.applies(Rule.KEPT, output, reading.written(), own));
+            Stream<FieldSchema> unused =
+                    isCodeGone ? withValues(values).stream().mapToObj(own.parts()::get) : Stream.empty();
+            Optional<String> source = Stream.concat(dropped.stream(), unused)
+                    .filter(reading::hasInput)
+                    .map(FieldSchema::name)
+                    .filter(name -> !kryo.schemas().isRemovedWithoutMigration(own.id(), name))
+                    .findFirst();
+            if (source.isPresent()) {
+                throw new KryoException("In such data, an earlier release has filled " + output.name() + " of "
+                        + type.getName() + " from " + source.get() + ". " + ClassVersions.remedy(source.get()));
             }
         }
     }
@@ -243,7 +282,7 @@ final class MigrationObserver {
         }
     }
 
-    /** Constructs the record again without one value. If the constructor insists on that, it may use it. */
+    /** Constructs the record again without one value. If the constructor insists on that, it may use it, unless it only normalizes the output. */
     @SuppressWarnings("NullAway") // A default may be null.
     private boolean dependsOn(Record record, int output, Object[] values, int input) {
         Object[] others = values.clone();
@@ -255,7 +294,7 @@ final class MigrationObserver {
                     fields[output].getter().invoke(record));
         } catch (Throwable e) {
             ApplicationExceptionPolicy.contain(e);
-            return true;
+            return !ConstructorFlow.of(type).inputsOf(fields[output].name()).isEmpty();
         }
     }
 

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.release.ClassVersions;
 import org.uitto.kryo.internal.release.FieldRemovals;
 import org.uitto.kryo.internal.release.FieldRemovals.Successor;
+import org.uitto.kryo.internal.release.MigrationRules;
 import org.uitto.kryo.internal.release.Omission;
 import org.uitto.kryo.internal.release.UnknownTypeException;
 import org.uitto.kryo.internal.schema.ClassSchema;
@@ -126,6 +127,16 @@ final class ReadPlanCache {
                     && (removals.isEnforced() || visible.removals().isEnforced())) {
                 removals.onRefused(written.id(), each.removed().name());
                 throw new KryoException(each.refusal());
+            }
+        }
+        for (FieldSchema field : dropped) {
+            Optional<String> refusal = written.version() < own.version()
+                            && visible.rules().applies(MigrationRules.Rule.NOT_SKIPPED, field, written, own)
+                    ? visible.rules().skippedVersion(field.name(), written, own)
+                    : Optional.empty();
+            if (refusal.isPresent()) {
+                removals.onRefused(written.id(), field.name());
+                throw new KryoException(refusal.get());
             }
         }
     }

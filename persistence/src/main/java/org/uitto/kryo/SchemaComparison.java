@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.uitto.kryo.internal.release.FieldRemovals.Successor;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.kryo.internal.schema.ConstantNames;
 import org.uitto.kryo.internal.schema.FieldMatching;
@@ -98,11 +99,7 @@ final class SchemaComparison {
         SchemaFieldMapping plan = SchemaFieldMapping.of(type, own, written, table);
         found.addAll(plan.incompatibilities());
         if (written.version() >= own.oldestReadable()) {
-            registry.versions()
-                    .removals()
-                    .successorsIn(written, own, stored)
-                    .forEach(each ->
-                            add(Kind.SOME_VALUES, written, each.removed().name(), each.refusal()));
+            addSkippedMigrations(written, own);
         }
         for (int i = 0; i < written.parts().size(); i++) {
             Set<Integer> ids = plan.target(i) == SchemaFieldMapping.SKIPPED ? skippedIds : readIds;
@@ -117,6 +114,21 @@ final class SchemaComparison {
         } else if (written.parts().stream().anyMatch(part -> !part.formerNames().isEmpty())) {
             versionsOf(written)
                     .forEach(older -> found.addAll(FieldMatching.lostRenames(type.getName(), own, written, older)));
+        }
+    }
+
+    private void addSkippedMigrations(ClassSchema written, ClassSchema own) {
+        List<Successor> successors = registry.versions().removals().successorsIn(written, own, stored);
+        successors.forEach(each -> add(Kind.SOME_VALUES, written, each.removed().name(), each.refusal()));
+        for (FieldSchema field : written.parts()) {
+            if (own.removed().contains(field.name())
+                    && own.parts().stream().noneMatch(field::isSameField)
+                    && successors.stream().map(Successor::removed).noneMatch(field::equals)) {
+                registry.versions()
+                        .rules()
+                        .skippedVersion(field.name(), written, own)
+                        .ifPresent(text -> add(Kind.SOME_VALUES, written, field.name(), text));
+            }
         }
     }
 

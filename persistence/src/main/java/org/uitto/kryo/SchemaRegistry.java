@@ -2,6 +2,7 @@ package org.uitto.kryo;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -80,6 +81,13 @@ final class SchemaRegistry implements ClassVersions.LocalClasses {
             described.add(own.id());
         }
         return local.get(own.id());
+    }
+
+    @Override
+    public Stream<ClassSchema> described() {
+        return local.values().stream()
+                .filter(schema -> schema.id() >= RegisteredType.FIRST_USER_ID)
+                .sorted(Comparator.comparingInt(ClassSchema::id));
     }
 
     /** Returns the name of the class with this id, or the id if no class has it. */

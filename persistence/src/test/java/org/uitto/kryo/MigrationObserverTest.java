@@ -402,6 +402,119 @@ final class MigrationObserverTest {
         assertEquals(new Added(5, 1), read(StoredValue.of(announced.rest(new Announced(5, 1))), older));
     }
 
+    private static KryoCodec current(KryoCodec codec) {
+        codec.versions().rules().onGroup(false);
+        return upgraded(codec);
+    }
+
+    /** Returns a release that has restored a snapshot which it had taken from data of Uitto 0.8. */
+    private KryoCodec updated(KryoCodec before, Class<?> type) {
+        before.versions().rules().onGroup(true);
+        return current(after(before, type));
+    }
+
+    @Test
+    void aConstructorMustDeclareThatItComputesAStoredField() throws Exception {
+        KryoCodec first = release(Added.class);
+        StoredValue old = StoredValue.of(first.rest(new Added(5, 0)));
+        KryoCodec undeclared = current(release(Filling.class));
+
+        assertRefused(old, undeclared, "computes the stored cents anew from euros");
+        assertEquals(new Filling(5, 7), read(StoredValue.of(first.rest(new Added(5, 7))), undeclared));
+        assertEquals(new Filling(5, 500), old.value(undeclared), "As a command");
+        assertEquals(new Added(5, 0), read(old, current(after(undeclared, Added.class))), "After the rollback");
+        assertEquals(
+                new Filling(5, 500), read(StoredValue.of(release(Euros.class).rest(new Euros(5))), undeclared));
+        assertEquals(new Declared(5, 500), read(old, current(release(Declared.class))));
+        assertEquals(new Filling(5, 500), read(old, updated(release(Filling.class), Filling.class)));
+        assertRefused(old, updated(first, Filling.class), "@SchemaVersion(2)");
+    }
+
+    record Scaling(int euros, long cents) {
+        Scaling {
+            cents *= 100;
+        }
+    }
+
+    record User(String id, String name, List<String> tags, int limit) {}
+
+    record NormalizedUser(String id, String name, List<String> tags, int limit) {
+        NormalizedUser {
+            Objects.requireNonNull(id);
+            name = name.trim();
+            tags = orEmpty(tags);
+            limit = limit == 0 ? 100 : limit;
+        }
+
+        private static List<String> orEmpty(List<String> list) {
+            return list == null ? List.of() : List.copyOf(list);
+        }
+    }
+
+    @Test
+    void aConstructorMayNormalizeAFieldIfThatHasOneResult() throws Exception {
+        User user = new User("1", " Ann ", null, 0);
+        StoredValue old = StoredValue.of(release(User.class).rest(user));
+        KryoCodec normalizing = current(release(NormalizedUser.class));
+
+        assertEquals(new NormalizedUser("1", "Ann", List.of(), 100), read(old, normalizing));
+        assertEquals(user, read(old, current(after(normalizing, User.class))));
+        assertRefused(
+                StoredValue.of(release(Added.class).rest(new Added(0, 5))),
+                current(release(Scaling.class)),
+                "stored cents each time");
+    }
+
+    @SchemaVersion(2)
+    @Removed("euros")
+    record Skipping(long cents) {}
+
+    @SchemaVersion(2)
+    @Removed("euros")
+    @NotMigrated("euros")
+    record NotSkipping(long cents) {}
+
+    @Test
+    void aValueInARemovedFieldMustNotHaveALowerVersion() throws Exception {
+        KryoCodec first = release(Added.class);
+        StoredValue old = StoredValue.of(first.rest(new Added(5, 0)));
+        KryoCodec third = current(release(Skipping.class));
+
+        assertRefused(old, third, "a value in the removed field euros");
+        assertEquals(1, third.incompatibilities(old.shapes().all()).size());
+        assertEquals(new Skipping(7), read(StoredValue.of(first.rest(new Added(0, 7))), third));
+        assertEquals(new NotSkipping(0), read(old, current(release(NotSkipping.class))));
+        assertEquals(new Skipping(0), read(old, updated(release(Skipping.class), Skipping.class)));
+    }
+
+    @SchemaVersion(2)
+    record Forgetting(int euros, long cents) {
+        Forgetting {
+            euros = Math.abs(euros);
+        }
+    }
+
+    @SchemaVersion(2)
+    @NotMigrated("euros")
+    record RolledBack(int euros, long cents) {}
+
+    @Test
+    void aFieldThatAnEarlierReleaseHasFilledNeedsThatCode() throws Exception {
+        for (Record value : List.of(new Added(5, 0), new Euros(5))) {
+            StoredValue old = StoredValue.of(release(value.getClass()).rest(value));
+            KryoCodec second = current(release(Declared.class));
+            read(old, second);
+            KryoCodec client = release(Forgetting.class);
+            client.versions().exchange().importFrom(second.versions().exchange().export(), false);
+
+            assertRefused(old, current(after(second, Forgetting.class)), "@NotMigrated(\"euros\")");
+            assertRefused(old, client, "@NotMigrated(\"euros\")");
+            assertEquals(new RolledBack(5, 0), read(old, current(after(second, RolledBack.class))));
+            assertEquals(new Added(5, 0), read(old, current(after(second, Added.class))));
+            assertEquals(new Forgetting(5, 0), read(old, updated(after(second, Forgetting.class), Forgetting.class)));
+        }
+    }
+
     record Stamped(int euros, long cents) {
         Stamped {
             cents = cents == 0 ? System.currentTimeMillis() : cents;

@@ -14,14 +14,24 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.uitto.Operations;
 import org.uitto.Raft;
+import org.uitto.entity.EntityEvent;
+import org.uitto.events.EventOffset;
+import org.uitto.events.Events;
+import org.uitto.log.MembershipChange;
 import org.uitto.log.NodeId;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.reach.internal.PortAllocator;
+import org.uitto.replicated.MembershipOutcome;
+import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.samples.PaymentNode.FeeRemoved;
+import org.uitto.samples.PaymentNode.WithDefaultFee;
 import org.uitto.samples.PaymentNode.WithFee;
 import org.uitto.samples.PaymentNode.WithTags;
 import org.uitto.samples.PaymentNode.WithoutFee;
@@ -73,8 +83,7 @@ class ClassesOfVersion08Test {
 
     @Test
     void bothVersionsShareAClassWithAConstantDefault() throws Exception {
-        int other = PortAllocator.next();
-        cluster += "uitto.members.b = \"127.0.0.1:" + other + "\"\nuitto.entities.shared-log = main\n";
+        int other = addSecondMember();
         try (ReleasedProcess old = startOld(settings(WithTags.class))) {
             run(settings("b", other, WithTags.class), node -> {
                 old.awaitOutput(PaymentNode.REPLY + "WithTags[net=5, tags=[]]");
@@ -86,6 +95,72 @@ class ClassesOfVersion08Test {
                 waitAtMost(TIMEOUT).until(() -> reasons(node), List::isEmpty);
             });
         }
+    }
+
+    @Test
+    void aNodeWithAnotherFieldIsNotReadyBesideVersion08() throws Exception {
+        int other = addSecondMember();
+        try (ReleasedProcess old = startOld(settings(WithoutFee.class))) {
+            run(settings("b", other, WithoutFee.class), node -> {
+                old.awaitOutput(PaymentNode.REPLY);
+                elect(node, "a");
+                PaymentNode.pay(node, 6);
+                waitAtMost(TIMEOUT).until(() -> reasons(node), List::isEmpty);
+            });
+            run(
+                    settings("b", other, WithFee.class),
+                    node -> waitAtMost(TIMEOUT)
+                            .until(
+                                    () -> reasons(node).toString(),
+                                    text -> text.contains("node a runs Uitto 0.8")
+                                            && text.contains("the field fee of " + WithFee.class.getName())));
+        }
+    }
+
+    @Test
+    void anUndeclaredMigrationStaysAcceptedAfterTheUpgrade() throws Exception {
+        cluster += "uitto.entities.shared-log = main\n";
+        runOld(WithFee.class, "");
+        String settings = settings(WithDefaultFee.class);
+
+        run(settings, node -> {
+            assertEquals("WithDefaultFee[net=5, fee=5]", PaymentNode.pay(node, 0));
+            Operations operations = Raft.get(node).operations();
+            MembershipChange upgrade = MembershipChange.NONE.agreeingOn(ProtocolVersion.NINTH);
+            assertEquals(
+                    MembershipOutcome.Result.DONE,
+                    operations
+                            .changeMembers("shared-main", upgrade, TIMEOUT)
+                            .toCompletableFuture()
+                            .join()
+                            .result());
+            waitAtMost(TIMEOUT)
+                    .until(
+                            () -> operations
+                                    .takeSnapshot("shared-main", "127.0.0.1:" + port, TIMEOUT)
+                                    .toCompletableFuture()
+                                    .join()
+                                    .result(),
+                            SnapshotOutcome.Result.NOTHING_NEW::equals);
+        });
+
+        run(settings, node -> {
+            assertEquals("WithDefaultFee[net=5, fee=5]", PaymentNode.pay(node, 0));
+            assertEquals(
+                    new WithDefaultFee(5, 5),
+                    Events.of(node)
+                            .currentEventsBySlices(PaymentNode.KEY, 0, 1023, EventOffset.NONE)
+                            .map(envelope -> ((EntityEvent.Happened) envelope.event()).event())
+                            .runWith(Sink.head(), node)
+                            .toCompletableFuture()
+                            .join());
+        });
+    }
+
+    private int addSecondMember() {
+        int other = PortAllocator.next();
+        cluster += "uitto.members.b = \"127.0.0.1:" + other + "\"\nuitto.entities.shared-log = main\n";
+        return other;
     }
 
     private static void elect(ActorSystem<Void> node, String name) {

@@ -41,6 +41,13 @@ final class PaymentNode {
         }
     }
 
+    /** Computes a stored field without a declaration. */
+    record WithDefaultFee(long net, long fee) implements KryoSerializable {
+        WithDefaultFee {
+            fee = fee == 3 ? net : fee;
+        }
+    }
+
     @KeepEvents
     private static final class Payment extends ReplicatedBehavior<Pay, Object, Object> {
         private final String eventClass;

@@ -229,6 +229,11 @@ class ReleasedSchemasTest {
 
     @Removed("note")
     @SchemaVersion(2)
+    record PaidSkipping(long net, @Formerly("fee") Long charge, Size size) {}
+
+    @Removed("note")
+    @NotMigrated("note")
+    @SchemaVersion(2)
     record PaidNext(long net, @Formerly("fee") Long charge, Size size) {}
 
     @SchemaVersion(value = 2, oldestReadable = 2)
@@ -253,6 +258,7 @@ class ReleasedSchemasTest {
     @Test
     void checksDeclaredVersionsAgainstEveryRelease() throws IOException {
         release(withIds(Paid.class, Size.class));
+        assertRefused(withIds(PaidSkipping.class, Size.class), "@NotMigrated(\"note\")");
         release(withIds(PaidNext.class, Size.class));
 
         assertRefused(withIds(Paid.class, Size.class), "keep its @SchemaVersion(2)");

@@ -162,10 +162,6 @@ class WholeValuesTest {
     @CsvSource({"heap, false", "disk, true"})
     void aNodeReadsOnlyWholeStoredValuesAndKeepsTheOthers(String store, boolean isInSnapshot, @TempDir Path folder) {
         prepare(folder, "uitto.entities.store = " + store);
-        // The rollback of a removal, in either direction, stops the whole replica.
-        changes = changes.stream()
-                .filter(change -> !List.of("removed", "declared").contains(change.name()))
-                .toList();
         ActorSystem<Void> first = startNode(writer, false);
         store(first);
         forAll(id -> tell(first, "stash", id));

@@ -30,6 +30,10 @@ public final class ClassFacts {
         DECLARED_REMOVAL,
         /** The process that has exported the facts enforces {@link FieldRemovals}. */
         CHECKS_REMOVALS,
+        /** The id of a class, a field, and one of the {@link MigrationRules} that it may have broken before protocol version 9. */
+        ACCEPTED_MIGRATION,
+        /** The process that has exported the facts enforces the {@link MigrationRules}. */
+        CHECKS_MIGRATIONS,
         /** A behavior, a field with a view, and the place of the viewed collection. */
         VIEW
     }

@@ -47,11 +47,11 @@ public final class ClassVersions {
 
     private final LocalClasses registry;
     private final FieldRemovals removals;
+    private final MigrationRules rules;
     private final ClassFacts facts = new ClassFacts();
     private final RepeatedReads repeatedReads = new RepeatedReads();
     private final VersionExchange exchange = new VersionExchange(this);
     private final Set<String> observedInputs = ConcurrentHashMap.newKeySet();
-    private final Set<Reading> rolledBack = ConcurrentHashMap.newKeySet();
     private final Set<Reading> readings = new CopyOnWriteArraySet<>();
 
     /** The readings that Uitto 0.4 has already ignored. Their values stay readable, but are not rewritten. */
@@ -64,6 +64,9 @@ public final class ClassVersions {
     public interface LocalClasses {
         @Nullable
         ClassSchema local(int id);
+
+        /** Returns the schemas of the application's classes that this process has used. */
+        Stream<ClassSchema> described();
 
         String nameOf(int id);
 
@@ -85,6 +88,11 @@ public final class ClassVersions {
     public ClassVersions(LocalClasses registry) {
         this.registry = registry;
         this.removals = new FieldRemovals(this, registry);
+        this.rules = new MigrationRules(this, registry);
+    }
+
+    public MigrationRules rules() {
+        return rules;
     }
 
     public RepeatedReads repeatedReads() {
@@ -269,6 +277,21 @@ public final class ClassVersions {
                         && typesOf(own).equals(typesOf(written)));
     }
 
+    /** Names the fields that only one of {@code written} and its local class has, and a different declared version. */
+    public Stream<String> changesSince(ClassSchema written) {
+        ClassSchema own = written.id() < RegisteredType.FIRST_USER_ID ? null : registry.local(written.id());
+        if (own == null) {
+            return Stream.empty();
+        }
+        Stream<String> fields = Stream.concat(
+                        own.parts().stream().filter(field -> !has(written, field)),
+                        written.parts().stream().filter(field -> !has(own, field)))
+                .map(field -> "the field " + field.name());
+        return Stream.concat(
+                        fields, own.version() == written.version() ? Stream.empty() : Stream.of("the @SchemaVersion"))
+                .map(change -> change + " of " + registry.nameOf(own.id()));
+    }
+
     private static Set<List<Object>> typesOf(ClassSchema schema) {
         return schema.parts().stream()
                 .map(field -> List.<Object>of(field.name(), field.kind()))
@@ -346,7 +369,7 @@ public final class ClassVersions {
                 .filter(field -> reading.outputs().contains(field.name()))
                 .toList();
         Optional<FieldSchema> unfilled = targets.stream()
-                .filter(field -> isNoLongerFilled(field, reading, own) && !acceptsRollback(reading, own))
+                .filter(field -> isNoLongerFilled(field, reading, own))
                 .findFirst();
         Optional<FieldSchema> source = reading.written().parts().stream()
                 .filter(field -> (unfilled.isPresent() || !has(own, field)) && reading.hasInput(field))
@@ -365,21 +388,6 @@ public final class ClassVersions {
                 + ". " + remedy(source.get().name()));
     }
 
-    /** A release that removes a migration keeps its declared version, so a lower one means a rollback. Logs that once. */
-    private boolean acceptsRollback(Reading reading, ClassSchema own) {
-        boolean isRollback = own.version() < reading.reader().version();
-        if (isRollback && rolledBack.add(reading)) {
-            LoggerFactory.getLogger(ClassVersions.class)
-                    .warn(
-                            "Version {} of {} has filled {}, but this release has version {}, and reads defaults in older data. Unless this is a rollback, restore that code and its @SchemaVersion.",
-                            reading.reader().version(),
-                            registry.nameOf(own.id()),
-                            reading.outputs(),
-                            own.version());
-        }
-        return isRollback;
-    }
-
     /** Returns what to do about data that still needs a migration from the field {@code source}. */
     public static String remedy(String source) {
         return "Restore the field " + source
@@ -393,8 +401,11 @@ public final class ClassVersions {
         Class<?> type = registry.classOf(own.id());
         return type != null
                 && !reading.equals(Reading.ofUnknownCode(reading.written(), reading.reader()))
+                && !reading.isNewerThan(own)
                 && has(own, field)
-                && !mayMigrate(type);
+                && (!mayMigrate(type)
+                        || (rules.isNotComputed(field, own)
+                                && rules.applies(MigrationRules.Rule.KEPT, field, reading.written(), own)));
     }
 
     private static Stream<FieldSchema> addedFields(ClassSchema before, ClassSchema after) {
@@ -431,6 +442,7 @@ public final class ClassVersions {
 
     /** Returns the versions for a snapshot; no bytes if there are none. */
     public byte[] toBytes() {
+        rules.recordExemptions();
         Output output = new Output(64, -1);
         for (Reading reading : readings) {
             output.writeByte(READING);

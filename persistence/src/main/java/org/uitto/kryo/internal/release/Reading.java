@@ -52,6 +52,11 @@ public record Reading(
         return reader.parts().stream().anyMatch(own -> names.contains(own.name()) && own.isSameField(field));
     }
 
+    /** Returns whether a class is that of a rollback. One from which the migration is removed keeps the declared version. */
+    public boolean isNewerThan(ClassSchema own) {
+        return reader.version() > own.version();
+    }
+
     /** Returns whether the data had the output, so that only its values show whether it is migrated. */
     boolean fillsStoredField() {
         return !inputs.isEmpty()

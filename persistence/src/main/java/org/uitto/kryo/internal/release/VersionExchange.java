@@ -1,5 +1,6 @@
 package org.uitto.kryo.internal.release;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -17,7 +18,7 @@ public final class VersionExchange {
     private final Set<Long> imported = ConcurrentHashMap.newKeySet();
     private Exported latest = new Exported(0, ByteString.emptyByteString());
     private int latestSize;
-    private boolean wasEnforced;
+    private List<String> latestRules = List.of();
 
     /** A member's own versions together with the imported ones; null until its first import. */
     private volatile @Nullable ClassVersions combined;
@@ -31,14 +32,18 @@ public final class VersionExchange {
 
     public synchronized Exported export() {
         int size = versions.size();
-        boolean isEnforced = versions.removals().isEnforced();
-        if (size != latestSize || isEnforced != wasEnforced) {
-            List<String> rules =
-                    isEnforced ? List.of(ClassFacts.factOf(ClassFacts.Kind.CHECKS_REMOVALS, "")) : List.of();
+        List<String> rules = new ArrayList<>();
+        if (versions.removals().isEnforced()) {
+            rules.add(ClassFacts.factOf(ClassFacts.Kind.CHECKS_REMOVALS, ""));
+        }
+        if (versions.rules().areEnforced()) {
+            rules.add(ClassFacts.factOf(ClassFacts.Kind.CHECKS_MIGRATIONS, ""));
+        }
+        if (size != latestSize || !rules.equals(latestRules)) {
             byte[] bytes = ByteString.fromArrayUnsafe(versions.toBytes())
                     .concat(ByteString.fromArrayUnsafe(ClassVersions.toBytes(rules)))
                     .toArray();
-            wasEnforced = isEnforced;
+            latestRules = rules;
             latest = new Exported(
                     UUID.nameUUIDFromBytes(bytes).getMostSignificantBits(), ByteString.fromArrayUnsafe(bytes));
             latestSize = size;

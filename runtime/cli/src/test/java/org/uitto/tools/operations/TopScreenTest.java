@@ -207,7 +207,7 @@ class TopScreenTest {
                 Optional.empty(),
                 versions,
                 List.of(),
-                new ReleaseStatus(false, 0, true, List.of()),
+                new ReleaseStatus(false, 0, true, List.of(), List.of()),
                 List.of());
     }
 

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.FailedEntities;
 import org.uitto.replicated.FailedEntities.Failure;
 import org.uitto.replicated.ReplicaStatus;
@@ -15,11 +16,29 @@ final class ReleaseReadiness {
 
     /** Returns whether the decision needs the status of the peers. */
     static boolean isInDoubt(ReplicaStatus own) {
-        return own.release().isChecking() || own.release().unreadableCount() > 0;
+        return own.release().isChecking()
+                || own.release().unreadableCount() > 0
+                || !own.release().changedFields().isEmpty();
     }
 
     /** Returns why {@code own} is not ready, given the peers that serve requests. */
     static Optional<String> obstacle(ReplicaStatus own, List<ReplicaStatus> peers) {
+        return unreadableData(own, peers).or(() -> changeBesideOldNode(own, peers));
+    }
+
+    /** Uitto 0.8 skips the values that its classes lack, and no leader can ask it first. */
+    private static Optional<String> changeBesideOldNode(ReplicaStatus own, List<ReplicaStatus> peers) {
+        List<String> changes = own.release().changedFields();
+        return peers.stream()
+                .filter(peer -> !changes.isEmpty() && peer.group().version() < ProtocolVersion.NINTH)
+                .findFirst()
+                .map(peer -> "node " + peer.group().node()
+                        + " runs Uitto 0.8, which skips values that its classes lack, and this release has changed "
+                        + String.join(", ", changes)
+                        + ". Update Uitto on all nodes first, and change the classes in a later release.");
+    }
+
+    private static Optional<String> unreadableData(ReplicaStatus own, List<ReplicaStatus> peers) {
         List<ReplicaStatus> checked =
                 peers.stream().filter(peer -> !peer.release().isChecking()).toList();
         if (checked.isEmpty()) {

@@ -229,7 +229,11 @@ class ReadinessCheckTest {
     }
 
     private static ReplicaStatus withRelease(Kind kind, boolean isChecking, long unreadableCount) {
-        return status(kind, List.of(), new ReleaseStatus(isChecking, unreadableCount, false, List.of()), List.of());
+        return status(
+                kind,
+                List.of(),
+                new ReleaseStatus(isChecking, unreadableCount, false, List.of(), List.of()),
+                List.of());
     }
 
     private static List<String> reasonsBesideACheckingLeader(boolean isChecking, long ownCount, long leaderCount) {

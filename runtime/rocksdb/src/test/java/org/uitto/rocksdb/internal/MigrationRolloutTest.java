@@ -40,6 +40,7 @@ import org.uitto.entity.records.RecordBehavior;
 import org.uitto.entity.records.RecordCommand;
 import org.uitto.entity.records.Records;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.kryo.NotMigrated;
 import org.uitto.kryo.SchemaVersion;
 import org.uitto.log.NodeId;
 import org.uitto.reach.internal.PortAllocator;
@@ -83,10 +84,23 @@ class MigrationRolloutTest {
     }
 
     @SchemaVersion(2)
+    @NotMigrated("euros")
     record RolledBack(int euros, long cents) implements Account, KryoSerializable {
         @Override
         public RolledBack deposit() {
             return new RolledBack(euros + 5, 0);
+        }
+    }
+
+    @SchemaVersion(3)
+    record FillingAgain(int euros, long cents) implements Account, KryoSerializable {
+        FillingAgain {
+            cents = cents == 0 ? euros * 100L : cents;
+        }
+
+        @Override
+        public FillingAgain deposit() {
+            return new FillingAgain(euros + 5, cents + 500);
         }
     }
 
@@ -110,6 +124,8 @@ class MigrationRolloutTest {
             new Release<>(new Filling(100, 0), context -> new RecordBehavior<Filling>(context) {});
     private static final Release<RolledBack> ONE_AGAIN =
             new Release<>(new RolledBack(100, 0), context -> new RecordBehavior<RolledBack>(context) {});
+    private static final Release<FillingAgain> TWO_AGAIN =
+            new Release<>(new FillingAgain(100, 0), context -> new RecordBehavior<FillingAgain>(context) {});
     private static final Release<Stamping> STAMPING =
             new Release<>(new Stamping(100, 0), context -> new RecordBehavior<Stamping>(context) {});
 
@@ -206,7 +222,7 @@ class MigrationRolloutTest {
         deploy("a", ONE_AGAIN);
         deposit("a", "anna");
         ask("a", Deposit::new);
-        deploy("a", TWO);
+        deploy("a", TWO_AGAIN);
         assertEquals(11_000, deposit("a", "anna"));
         assertEquals(11_500, ask("a", Deposit::new));
     }

@@ -94,6 +94,12 @@ public interface StateMachine<Command, Event, State> {
         return null;
     }
 
+    /** Returns whether this is a shared log, and one of its parts runs on this node. */
+    default boolean runsPart(String part) {
+        Parts<State> parts = parts();
+        return parts != null && parts.isRunning(part);
+    }
+
     /** Returns null unless this is a shared log. */
     default @Nullable CallHandler<State> calls() {
         return null;

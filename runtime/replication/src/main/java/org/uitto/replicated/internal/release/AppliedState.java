@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.internal.codec.PerTermEventSchemas;
@@ -50,6 +51,9 @@ public interface AppliedState<State> {
 
     /** Returns the schemas of the events in the term of {@link #index()}. */
     PerTermEventSchemas schemas();
+
+    /** Returns the schemas of the events in the log, by term. */
+    Map<Long, ClassShapes> schemasByTerm();
 
     /** Returns a copy of the schemas of the restored snapshot and of the applied events. */
     Set<ClassSchema> storedSchemas();

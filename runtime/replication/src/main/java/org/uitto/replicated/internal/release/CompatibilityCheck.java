@@ -1,8 +1,10 @@
 package org.uitto.replicated.internal.release;
 
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.internal.release.ClassVersions;
 import org.uitto.kryo.internal.release.FieldRemovals;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.PartStatus;
@@ -23,17 +25,21 @@ final class CompatibilityCheck {
         this.checks = checks;
     }
 
-    /** Selects the rules for removed fields by the protocol version that the data had before any raise. Must precede its reading. */
+    /** Selects the rules for removed fields and migrations by the protocol version that the data had before any raise. Must precede its reading. */
     void beforeNotice() {
         if (!knowsProtocolVersion) {
-            checks.setup.version().oldData().dataVersion().ifPresent(this::selectRemovalRules);
+            checks.setup.version().oldData().dataVersion().ifPresent(this::selectRules);
         }
     }
 
-    private void selectRemovalRules(int version) {
+    private ClassVersions versions() {
+        return KryoCodec.get(checks.setup.actor().getSystem()).versions();
+    }
+
+    private void selectRules(int version) {
         knowsProtocolVersion = true;
-        FieldRemovals removals =
-                KryoCodec.get(checks.setup.actor().getSystem()).versions().removals();
+        versions().rules().onGroup(version < ProtocolVersion.NINTH);
+        FieldRemovals removals = versions().removals();
         if (version >= ProtocolVersion.SIXTH) {
             removals.onUpgradedGroup();
         } else {
@@ -64,8 +70,9 @@ final class CompatibilityCheck {
         return checks.constraints().unenforceable().plus(new UnreadableValues(migrations.size(), migrations));
     }
 
-    private boolean isChecking() {
-        return checks.applied.storeVersions().isChecking() || checks.versions.isCheckingCommands();
+    /** Returns whether more entities may turn out to be unreadable. */
+    private boolean isCheckingEntities() {
+        return checks.applied.storeVersions().isChecking() || checks.countParts(PartStatus.State.STARTING) > 0;
     }
 
     boolean servesNothing() {
@@ -75,8 +82,8 @@ final class CompatibilityCheck {
     /** Returns whether the replica serves all but the {@link #unreadable} values. */
     boolean isConclusive() {
         return !checks.applied.isReplaying()
-                && !isChecking()
-                && checks.countParts(PartStatus.State.STARTING) == 0
+                && !isCheckingEntities()
+                && !checks.versions.isCheckingCommands()
                 && !servesNothing()
                 && !checks.host.hasStateError();
     }
@@ -85,9 +92,10 @@ final class CompatibilityCheck {
     boolean hasForeignValues() {
         return checks.applied.skipped().isStateless()
                 || (checks.applied.storeVersions().unreadable().count() > 0
-                        && !KryoCodec.get(checks.setup.actor().getSystem())
-                                .incompatibilities(checks.applied.storedSchemas())
-                                .isEmpty());
+                        && (checks.applied.removedFields().hasRestoredWithoutField()
+                                || !KryoCodec.get(checks.setup.actor().getSystem())
+                                        .incompatibilities(checks.applied.storedSchemas())
+                                        .isEmpty()));
     }
 
     /** Logs the incompatibilities once, when the replica has replayed its log or has halted. */
@@ -134,14 +142,27 @@ final class CompatibilityCheck {
     /** The check in each new term does not count. The restart of a leader causes it on all the peers that its readiness depends on. */
     ReleaseStatus status() {
         return new ReleaseStatus(
-                checks.applied.storeVersions().isChecking()
+                isCheckingEntities()
                         || checks.versions.isCheckingCommandsFirst()
-                        || checks.constraints().isChecking()
-                        || checks.countParts(PartStatus.State.STARTING) > 0,
+                        || checks.constraints().isChecking(),
                 unserved().count(),
                 checks.applied.skipped().isBehind(),
                 Stream.concat(incompatibilities().stream(), restrictions().errors().stream())
                         .distinct()
-                        .toList());
+                        .toList(),
+                changedFields());
+    }
+
+    /** The latest leader that has logged an event shows which classes the nodes of Uitto 0.8 have. A snapshot may be this node's own. */
+    private List<String> changedFields() {
+        return checks.setup.version().isAtLeast(ProtocolVersion.NINTH)
+                ? List.of()
+                : checks.applied.schemasByTerm().entrySet().stream()
+                        .filter(term -> !term.getValue().isEmpty())
+                        .max(Map.Entry.comparingByKey())
+                        .stream()
+                        .flatMap(term -> term.getValue().all().stream())
+                        .flatMap(versions()::changesSince)
+                        .toList();
     }
 }

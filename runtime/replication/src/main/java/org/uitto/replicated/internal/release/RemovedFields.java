@@ -18,7 +18,8 @@ import org.uitto.replicated.internal.release.MissingData.Cause;
 
 /**
  * Names the removed fields in each snapshot. They are stored like skipped data, so a release that still has such a field never reads its
- * default from the snapshot. It copies the state of a peer, or serves nothing. Thread-safe.
+ * default from the snapshot of a group of its own. It copies the state of a peer, or serves nothing. In a shared log, only the entities
+ * fail whose values lack the field; there the names serve backups and Uitto 0.8. Thread-safe.
  */
 public final class RemovedFields {
     private final ValueCodec codec;
@@ -29,6 +30,8 @@ public final class RemovedFields {
 
     /** The fields that the latest snapshot has named. */
     private final Set<Field> named = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean hasRestoredWithoutField;
 
     /** Whether data of a class, by its name, may still need a migration that this release has removed. */
     private volatile Predicate<String> needsMigration = _ -> false;
@@ -70,9 +73,17 @@ public final class RemovedFields {
     public void onRestored(MissingData missing) {
         Field field = Field.of(missing.subject());
         (missing.isRemovedField() ? named : givenUp).add(field);
+        if (isNeeded(missing.stored())) {
+            hasRestoredWithoutField = true;
+        }
         if (field.classId == GroupClasses.NO_ID) {
             classes.restore(field.className());
         }
+    }
+
+    /** Returns whether a shared log has restored a snapshot that lacks a field of this release. */
+    boolean hasRestoredWithoutField() {
+        return hasRestoredWithoutField;
     }
 
     /**

@@ -54,6 +54,7 @@ final class StatusCodec {
     private static final int UNREADABLE_COUNT = 41;
     private static final int SKIPS_DATA = 42;
     private static final int INCOMPATIBILITY = 43;
+    private static final int CHANGED_FIELD = 44;
     private static final int PART = 70;
 
     // The tags of a part.
@@ -211,6 +212,7 @@ final class StatusCodec {
             fields.addNumber(UNREADABLE_COUNT, release.unreadableCount());
         }
         release.incompatibilities().forEach(text -> fields.addText(INCOMPATIBILITY, text));
+        release.changedFields().forEach(text -> fields.addText(CHANGED_FIELD, text));
     }
 
     private static ReleaseStatus releaseIn(TaggedFields fields) {
@@ -218,7 +220,8 @@ final class StatusCodec {
                 fields.flag(CHECKING_RELEASE),
                 fields.number(UNREADABLE_COUNT).orElse(0L),
                 fields.flag(SKIPS_DATA),
-                fields.texts(INCOMPATIBILITY));
+                fields.texts(INCOMPATIBILITY),
+                fields.texts(CHANGED_FIELD));
     }
 
     private static ViewStatus viewIn(TaggedFields fields) {

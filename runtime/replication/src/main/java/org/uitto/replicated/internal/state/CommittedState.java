@@ -199,8 +199,7 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
     }
 
     public boolean runsPart(String part) {
-        Parts<State> parts = parts();
-        return parts != null && parts.isRunning(part);
+        return machine.runsPart(part);
     }
 
     @Override
@@ -437,7 +436,7 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
         schemas = schemas.at(term);
     }
 
-    /** Returns the schemas of the events in the log, by term. */
+    @Override
     public Map<Long, ClassShapes> schemasByTerm() {
         return earlierSchemas.with(schemas);
     }

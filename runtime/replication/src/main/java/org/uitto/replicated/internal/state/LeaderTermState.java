@@ -23,7 +23,6 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.machine.AlwaysAdmitted;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.Mailboxes;
-import org.uitto.replicated.internal.machine.Parts;
 import org.uitto.replicated.internal.machine.StateMachine;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.memory.GroupMemoryLimit;
@@ -443,10 +442,7 @@ public final class LeaderTermState<Command, Event, State> {
 
     /** A leader that does not run a part of a shared log lacks its classes, which says nothing about the command. */
     private Object unwrapIfRunning(Object command) {
-        Parts<State> parts = machine.parts();
-        return command instanceof InPart inPart && parts != null && parts.isRunning(inPart.part())
-                ? inPart.value()
-                : command;
+        return command instanceof InPart inPart && machine.runsPart(inPart.part()) ? inPart.value() : command;
     }
 
     /**

@@ -142,7 +142,9 @@ public final class StateRestorer<State> {
         reader.versions.onRestoring(applied.index);
         for (MissingData missing : RemovedFields.missingFrom(metadata)) {
             Omission omission = missing.stored();
-            if (applied.removedFields.isNeeded(omission)) {
+            if (missing.isRemovedField() && machine.parts() != null) {
+                applied.removedFields.onRestored(missing); // Only the entities whose values lack it fail.
+            } else if (applied.removedFields.isNeeded(omission)) {
                 reader.skipped.record(Extent.SNAPSHOT, omission);
             } else if (missing.isRemovedField() || codec.isDeclaredRemoved(omission)) {
                 applied.removedFields.onRestored(missing);

@@ -224,6 +224,7 @@ class ReleaseChecksTest {
             case "skipped" -> new UnknownDataTracker();
             case "storeVersions" -> StateStore.Versions.NONE;
             case "storedSchemas" -> Set.of();
+            case "schemasByTerm" -> Map.of();
             default -> false;
         });
         StateMachine<Object, Object, Object> machine = stub(StateMachine.class, (_, _) -> null);

@@ -607,7 +607,7 @@ class ReplicatedSerializationTest {
                 Optional.empty(),
                 OldVersions.NONE,
                 List.of(),
-                new ReleaseStatus(true, 3, true, List.of("first", "second")),
+                new ReleaseStatus(true, 3, true, List.of("first", "second"), List.of("third")),
                 List.of()));
 
         assertEquals(status, read(511, hexOf(status)));

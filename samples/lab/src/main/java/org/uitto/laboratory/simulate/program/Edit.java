@@ -10,9 +10,9 @@ enum Edit {
     /** A constructor, or a {@code JacksonMigration}, fills the new field from the old one. */
     FILL_FIELD,
     REMOVE_MIGRATION,
-    /** The rollback of an undeclared migration needs {@code @NotMigrated} for data from before the new field. */
-    DECLARE_NOT_MIGRATED,
-    /** The rollback of a declared migration needs the higher {@code @SchemaVersion}. */
+    /** A faulty release fills the field without a higher {@code @SchemaVersion}. */
+    OMIT_VERSION,
+    /** The rollback of a migration needs its {@code @SchemaVersion}. If the field is filled again, that has the next. */
     KEEP_VERSION,
     REMOVE_JDK_FIELD,
     CLASS_TO_RECORD,
@@ -72,7 +72,7 @@ enum Edit {
             case ADD_CLASS, USE_CONSTANT -> program.has(Feature.MESSAGES);
             case RENAME_FIELD, RENAME_CONSTANT, CHANGE_COMMAND -> !program.has(Feature.JACKSON);
             case REMOVE_IDS -> program.has(Feature.NO_IDS);
-            case BUG, OMIT_ANNOUNCEMENT, DECLARE_NOT_MIGRATED, KEEP_VERSION, ADD_SHARED_LOG, REMOVE_SHARED_LOG -> false;
+            case BUG, OMIT_ANNOUNCEMENT, OMIT_VERSION, KEEP_VERSION, ADD_SHARED_LOG, REMOVE_SHARED_LOG -> false;
             case CHANGE_PROCEDURE, REPLACE_PROCEDURE -> false;
             default -> true;
         };

@@ -302,6 +302,7 @@ final class HistoryChecker {
             case ReplicationException.AlreadyHandled _ -> kind == Kind.DEFER;
             case ReplicationException.OutboxFull _ -> kind == Kind.SEND;
             case ReplicationException.DuplicateKey _ -> kind == Kind.ADD && program.has(Feature.UNIQUE);
+            case ReplicationException.UniqueUnavailable _ when request.mayBeUnreadable -> program.has(Feature.UNIQUE);
             case Throwable _
             when ErrorCode.of(failure) == ErrorCode.KEY_OUTCOME_UNKNOWN && isFailureFree && kind != Kind.DEFER ->
                 program.has(Feature.STASH) && (request.attemptCount > 1 || request.sharesKey);

@@ -61,8 +61,8 @@ record Program(Style style, StateKind state, Set<Feature> features, List<String>
 
         /** The function of one more view throws for some states. */
         FAILING_VIEW(0.5),
-        /** Migrations have {@code @SchemaVersion}. */
-        DECLARED_VERSIONS(0.5),
+        /** The release that removes a migration raises {@code oldestReadable}. */
+        OLDEST_READABLE(0.5),
         /** Classes are identified by their names, from the start or from a later release on. */
         NO_IDS(0.4),
         /** The type has the constraints of {@link UniqueChecker}. Drawn separately, because it depends on the setup. */

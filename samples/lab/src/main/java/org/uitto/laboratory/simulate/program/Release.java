@@ -104,13 +104,18 @@ public final class Release {
     }
 
     private int sumVersion() {
-        int version = version(Edit.ADD_FIELD, Edit.FILL_FIELD, Edit.REMOVE_MIGRATION);
-        if (version == 3 && program.logsStates()) {
-            return program.has(Feature.DECLARED_VERSIONS) ? 9 : 8;
-        } else if (program.has(Feature.DECLARED_VERSIONS)) {
-            return has(Edit.FILL_FIELD) ? version + 2 : version == 2 && has(Edit.KEEP_VERSION) ? 0 : version;
+        if (has(Edit.REMOVE_MIGRATION)) {
+            return program.has(Feature.OLDEST_READABLE) ? 6 : 4;
+        } else if (has(Edit.FILL_FIELD)) {
+            return has(Edit.OMIT_VERSION) ? 3 : program.logsStates() ? 9 : 5;
         }
-        return version == 2 && has(Edit.DECLARE_NOT_MIGRATED) ? 7 : version;
+        return has(Edit.KEEP_VERSION) ? 0 : version(Edit.ADD_FIELD);
+    }
+
+    /** Returns the {@code @SchemaVersion} of the part with the migration in a release. */
+    static int schemaVersion(Set<Edit> edits) {
+        return (edits.contains(Edit.KEEP_VERSION) ? 2 : 1)
+                + (edits.contains(Edit.FILL_FIELD) && !edits.contains(Edit.OMIT_VERSION) ? 1 : 0);
     }
 
     /** Returns whether a release still has the field of {@link Edit#REMOVE_JDK_FIELD}, and lists it as removed. */

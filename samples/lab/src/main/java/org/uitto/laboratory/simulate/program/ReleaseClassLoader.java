@@ -5,10 +5,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
+import java.lang.classfile.Annotation;
+import java.lang.classfile.AnnotationElement;
+import java.lang.classfile.AnnotationValue;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.attribute.RuntimeVisibleAnnotationsAttribute;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.SchemaVersion;
 
 /**
  * Loads {@link VersionedState} and a procedure for one release. Two versions of a part swap their names, which have
@@ -55,10 +61,35 @@ final class ReleaseClassLoader extends ClassLoader {
                 return null;
             }
             String content = new String(file.readAllBytes(), StandardCharsets.ISO_8859_1).replace(compiled, procedure);
-            return (PART.matcher(path).find() ? swap(content) : content).getBytes(StandardCharsets.ISO_8859_1);
+            byte[] code = (PART.matcher(path).find() ? swap(content) : content).getBytes(StandardCharsets.ISO_8859_1);
+            return path.endsWith("$Sum1.class") ? withSchemaVersion(code) : code;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Sets each number in the {@code @SchemaVersion} of a class to that of the release. */
+    private byte[] withSchemaVersion(byte[] code) {
+        ClassFile files = ClassFile.of();
+        return files.transformClass(
+                files.parse(code),
+                (builder, element) -> builder.with(
+                        element instanceof RuntimeVisibleAnnotationsAttribute attribute
+                                ? RuntimeVisibleAnnotationsAttribute.of(attribute.annotations().stream()
+                                        .map(this::withSchemaVersion)
+                                        .toList())
+                                : element));
+    }
+
+    private Annotation withSchemaVersion(Annotation declared) {
+        int version = Release.schemaVersion(release.edits());
+        return declared.className().equalsString(SchemaVersion.class.descriptorString())
+                ? Annotation.of(
+                        declared.className(),
+                        declared.elements().stream()
+                                .map(each -> AnnotationElement.of(each.name(), AnnotationValue.ofInt(version)))
+                                .toList())
+                : declared;
     }
 
     private String swap(String text) {

@@ -14,7 +14,7 @@ import org.uitto.laboratory.simulate.program.Program.Style;
 /** Sequences of releases that need so many choices to coincide that a random run rarely has them. The seed still draws all other choices. */
 @SuppressWarnings("ImmutableEnumChecker") // The collections are unmodifiable.
 public enum ReleasePlan {
-    /** An undeclared migration is deployed and removed, while an entity is idle in the disk store. */
+    /** A migration is deployed, and removed without {@code oldestReadable}, while an entity is idle in the disk store. */
     IDLE_MIGRATION(Set.of(Edit.ADD_FIELD), List.of(Edit.FILL_FIELD, Edit.REMOVE_MIGRATION)),
     /** The last field of a JDK class is removed on all nodes, and that is rolled back. */
     REMOVAL(Set.of(), List.of(Edit.REMOVE_JDK_FIELD)),
@@ -29,7 +29,9 @@ public enum ReleasePlan {
     /** One release removes a field of durable states, while the leaders change. It takes every second seed of {@link #REMOVAL}. */
     DIRECT_REMOVAL(Set.of(Edit.OMIT_ANNOUNCEMENT), List.of(Edit.REMOVE_JDK_FIELD)),
     /** A canary writes durable states with a higher version, and is rolled back. It takes every second seed of {@link #FILLED_CANARY}. */
-    DURABLE_CANARY(Set.of(Edit.ADD_FIELD), List.of(Edit.FILL_FIELD));
+    DURABLE_CANARY(Set.of(Edit.ADD_FIELD), List.of(Edit.FILL_FIELD)),
+    /** A canary fills a field without a declaration, and the next release with one. It takes every second seed of {@link #FAULTY_CANARY}. */
+    UNDECLARED_CANARY(Set.of(Edit.ADD_FIELD), List.of(Edit.FILL_FIELD));
 
     /** Each plan has one of this many consecutive seeds. */
     private static final int PERIOD = 25;
@@ -49,11 +51,12 @@ public enum ReleasePlan {
     public static Optional<ReleasePlan> of(long seed) {
         int position = Math.floorMod(seed - 1, PERIOD);
         return Stream.of(values())
-                .filter(plan -> plan != DIRECT_REMOVAL && plan != DURABLE_CANARY)
+                .filter(plan -> plan != DIRECT_REMOVAL && plan != DURABLE_CANARY && plan != UNDECLARED_CANARY)
                 .skip(position)
                 .findFirst()
                 .map(plan -> plan == REMOVAL && seed % 2 != 0 ? DIRECT_REMOVAL : plan)
-                .map(plan -> plan == FILLED_CANARY && seed % 2 == 0 ? DURABLE_CANARY : plan);
+                .map(plan -> plan == FILLED_CANARY && seed % 2 == 0 ? DURABLE_CANARY : plan)
+                .map(plan -> plan == FAULTY_CANARY && seed % 2 != 0 ? UNDECLARED_CANARY : plan);
     }
 
     /** Returns the operations of its runs. */
@@ -81,12 +84,12 @@ public enum ReleasePlan {
     boolean suits(Program program) {
         boolean usesKryo = !program.has(Feature.JACKSON);
         return switch (this) {
-            case IDLE_MIGRATION -> usesKryo && !program.logsStates() && !program.has(Feature.DECLARED_VERSIONS);
+            case IDLE_MIGRATION -> usesKryo && !program.logsStates() && !program.has(Feature.OLDEST_READABLE);
             case REMOVAL, UNUSED_FIELD, FILLED_CANARY -> usesKryo && !program.logsStates();
             case FAULTY_CANARY -> !program.has(Feature.VIEWS); // A missing view would also keep it unready.
+            case UNDECLARED_CANARY -> usesKryo && FAULTY_CANARY.suits(program);
             // An adapter would fill the field again.
-            case DIRECT_REMOVAL -> ROLLBACK_AT_CUT.suits(program) && !program.has(Feature.ADAPTERS);
-            case DURABLE_CANARY -> DIRECT_REMOVAL.suits(program) && program.has(Feature.DECLARED_VERSIONS);
+            case DIRECT_REMOVAL, DURABLE_CANARY -> ROLLBACK_AT_CUT.suits(program) && !program.has(Feature.ADAPTERS);
             case ROLLBACK_AT_CUT -> usesKryo && program.style() == Style.DURABLE_STATE;
         };
     }

@@ -56,8 +56,19 @@ final class ReleaseSpecification implements Workload.Releases {
 
     /** The release before a Jackson migration supports its version. */
     private int versionOf(Set<Edit> release) {
-        boolean isRaised = release.contains(Edit.FILL_FIELD) || release.contains(Edit.KEEP_VERSION);
-        return isRaised && program.has(Feature.DECLARED_VERSIONS) && !program.has(Feature.JACKSON) ? 2 : 1;
+        return program.has(Feature.JACKSON) ? 1 : Release.schemaVersion(release);
+    }
+
+    /**
+     * Returns whether a release must refuse the state of an entity that has been idle since the first one, because it has skipped the migration,
+     * or has not declared it. An undeclared one is refused only by Kryo, and only in data that has the field.
+     */
+    boolean refusesMigration(Set<Edit> release) {
+        boolean isUndeclared = release.contains(Edit.OMIT_VERSION)
+                && !program.has(Feature.JACKSON)
+                && deployed.stream().allMatch(writer -> writer.contains(Edit.ADD_FIELD));
+        return (isUndeclared || release.contains(Edit.REMOVE_MIGRATION))
+                && deployed.stream().noneMatch(writer -> writer.contains(Edit.FILL_FIELD));
     }
 
     void onDeployed(NodeId node, Set<Edit> release, long nowNanos) {

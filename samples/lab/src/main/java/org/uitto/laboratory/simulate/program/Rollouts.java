@@ -58,7 +58,9 @@ final class Rollouts {
     private final @Nullable ReleasePlan plan;
     private final Map<Set<Edit>, SimulatedSystem> systems = new HashMap<>();
     private Optional<NodeId> refusedCanary = Optional.empty();
-    private boolean hasRolledBackFill;
+
+    /** Whether a release has run on states in which a later one has filled or removed a field. */
+    private boolean mayHaveOtherOrigins;
 
     /** Whether a faulty release fails for the idle entity. The first command fails if a node initializes its type late. */
     boolean hasUnreadableEntity = true;
@@ -106,6 +108,12 @@ final class Rollouts {
         return Release.of(cluster.systemOf(SimulatedCluster.OPERATOR).system()).edits();
     }
 
+    private Set<Edit> with(List<Edit> further) {
+        Set<Edit> edits = current();
+        edits.addAll(further);
+        return edits;
+    }
+
     /** Returns false for a node to which a load balancer sends no requests. */
     boolean mayServe(EntityProcess process) {
         return !refusedCanary.equals(Optional.of(process.process().id()));
@@ -132,7 +140,7 @@ final class Rollouts {
                 && cluster.setup().members().size() > 1
                 && !program.has(Operation.UPGRADE)
                 && hasUnreadableEntity
-                && chooses(0.4, ReleasePlan.FAULTY_CANARY)) {
+                && chooses(0.4, ReleasePlan.FAULTY_CANARY, ReleasePlan.UNDECLARED_CANARY)) {
             deployFaulty();
         }
         Set<Edit> before = current();
@@ -169,12 +177,13 @@ final class Rollouts {
         boolean removes = Stream.of(Edit.REMOVE_JDK_FIELD, Edit.REMOVE_MIGRATION)
                 .anyMatch(edit -> next.contains(edit) && !before.contains(edit));
         boolean fills = next.contains(Edit.FILL_FIELD) && !before.contains(Edit.FILL_FIELD);
-        boolean isCanary = chooses(0.2, ReleasePlan.FILLED_CANARY, ReleasePlan.DURABLE_CANARY);
+        boolean mayRollBack = !(fills && before.contains(Edit.KEEP_VERSION)); // No edit keeps a third version.
+        boolean isCanary = chooses(0.2, ReleasePlan.FILLED_CANARY, ReleasePlan.DURABLE_CANARY) && mayRollBack;
         List<NodeId> updated =
                 isCanary ? List.of(Draws.any(random, membersOf(commands.groups().getFirst()))) : machines;
         deploy(next, updated);
         types.checkService();
-        if (isCanary || chooses(0.3, ReleasePlan.REMOVAL, ReleasePlan.UNUSED_FIELD)) {
+        if (isCanary || (chooses(0.3, ReleasePlan.REMOVAL, ReleasePlan.UNUSED_FIELD) && mayRollBack)) {
             cluster.count(isCanary ? "RELEASE: CANARY ROLLED BACK" : "RELEASE: ROLLED BACK");
             cluster.faults().handOver();
             cluster.clients().burstSoon(4);
@@ -182,18 +191,16 @@ final class Rollouts {
                 forEachReplica(this::requestSnapshot);
             }
             cluster.world().runFor(Duration.ofMillis(random.between(1, 3_000)));
-            hasRolledBackFill |= fills;
+            mayHaveOtherOrigins |= fills || (removes && cluster.setup().isShared());
             // A canary may be the only member, or may have sent its snapshot to all others.
             boolean hasCompletePeer = isCanary
                     && !cluster.setup().hasFaults()
                     && cluster.setup().members().size() > 2
                     && !program.has(Operation.MOVE);
             setRollingBack(!hasCompletePeer);
-            boolean needsVersion =
-                    !hasCompletePeer && program.has(Feature.DECLARED_VERSIONS) && !program.has(Feature.JACKSON);
-            Edit declaration = needsVersion ? Edit.KEEP_VERSION : Edit.DECLARE_NOT_MIGRATED;
-            if (fills && (needsVersion || needsNotMigrated()) && before.add(declaration)) {
-                cluster.count("RELEASE: " + declaration);
+            if (fills && !hasCompletePeer && !program.has(Feature.JACKSON)) {
+                before.add(Edit.KEEP_VERSION);
+                cluster.count("RELEASE: " + Edit.KEEP_VERSION);
                 updated = Stream.concat(updated.stream(), machines.stream())
                         .distinct()
                         .toList();
@@ -222,13 +229,6 @@ final class Rollouts {
         return plan == null ? random.chance(probability) : List.of(plans).contains(plan);
     }
 
-    /** Returns whether Kryo may have stored states without the field that an undeclared migration fills. */
-    private boolean needsNotMigrated() {
-        return !program.has(Feature.DECLARED_VERSIONS)
-                && !program.has(Feature.JACKSON)
-                && systems.keySet().stream().anyMatch(edits -> !edits.contains(Edit.ADD_FIELD));
-    }
-
     /** The faults and the operator's actions look after the groups of one type only. */
     private boolean mayDeploy(Edit edit) {
         return edit != Edit.ADD_TYPE
@@ -239,9 +239,9 @@ final class Rollouts {
                         || program.has(Operation.MOVE));
     }
 
-    /** Waits until the replicas have agreed on one state, if a release may have run on fields that a later one has filled. */
+    /** Waits until the replicas have agreed on one state, if a release may have run on fields that a later one has changed. */
     void awaitEqualReplicas() {
-        for (String group : hasRolledBackFill ? commands.groups() : List.<String>of()) {
+        for (String group : mayHaveOtherOrigins ? commands.groups() : List.<String>of()) {
             Supplier<Set<String>> digests = () -> membersOf(group).stream()
                     .flatMap(node -> commands.status(node, group).stream())
                     .map(ReplicaStatus::stateDigest)
@@ -334,23 +334,25 @@ final class Rollouts {
         cluster.retry("No snapshot was taken", () -> requestSnapshot(group, node));
     }
 
-    /** Starts a canary that cannot read the idle entity, because of a bug or because its migration was skipped. It must not become ready. */
+    /** Starts a canary that cannot read the idle entity, because of a bug, or a migration that is skipped or not declared. It must not become ready. */
     private void deployFaulty() {
         cluster.awaitOperations();
         String group = cluster.groupOf(commands.layout().ownerOf(Cart.KEY.sliceOf(ProgramRequests.IDLE_ENTITY)));
         commands.awaitMembers(group);
         NodeId canary = Draws.any(random, membersOf(group));
-        boolean maySkip = systems.keySet().stream().noneMatch(edits -> edits.contains(Edit.FILL_FIELD))
-                && (program.has(Feature.DECLARED_VERSIONS)
-                        || program.has(Feature.JACKSON)
-                        || systems.keySet().stream().noneMatch(edits -> edits.contains(Edit.ADD_FIELD)));
-        boolean skips = maySkip && chooses(0.6);
-        cluster.count(skips ? "RELEASE: SKIPPED MIGRATION" : "RELEASE: " + Edit.BUG);
-        if (skips) {
+        Set<Edit> skipping = with(MIGRATION);
+        Set<Edit> undeclared = with(List.of(Edit.FILL_FIELD, Edit.OMIT_VERSION));
+        Set<Edit> faulty = with(List.of(Edit.BUG));
+        if (specification.refusesMigration(skipping) && chooses(0.6, ReleasePlan.UNDECLARED_CANARY)) {
+            faulty = specification.refusesMigration(undeclared) && chooses(0.6, ReleasePlan.UNDECLARED_CANARY)
+                    ? undeclared
+                    : skipping;
+            mayHaveOtherOrigins |= faulty.equals(undeclared);
+            cluster.count("RELEASE: " + (faulty.equals(undeclared) ? Edit.OMIT_VERSION : "SKIPPED MIGRATION"));
             cluster.retry("No snapshot was taken", () -> requestSnapshot(group, canary));
+        } else {
+            cluster.count("RELEASE: " + Edit.BUG);
         }
-        Set<Edit> faulty = current();
-        faulty.addAll(skips ? MIGRATION : List.of(Edit.BUG));
         refusedCanary = Optional.of(canary);
         restart(canary, faulty);
         for (int probe = 1; probe <= 8; probe++) {
@@ -411,13 +413,13 @@ final class Rollouts {
         int[] refusals = {0};
         cluster.await(
                 "A node with a correct release did not become ready",
-                () -> isReady(node, release)
+                () -> (isReady(node, release) && !(mayBeRefused && isChecking(node)))
                         || cluster.invariants().layout().groups(Cart.KEY).stream()
                                 .noneMatch(group -> membersOf(cluster.raftGroupOf(group.name()))
                                         .contains(node))
                         || (mayBeRefused && isRefused() && ++refusals[0] == REFUSED_CHECKS),
                 () -> node + " with " + release + ": " + commands.reasonsNotReady(node));
-        return refusals[0] < REFUSED_CHECKS;
+        return !mayBeRefused || (refusals[0] < REFUSED_CHECKS && !isRefused());
     }
 
     /** A group without entities keeps a node unready in the removal of a migration, because no value can show that it has run. */
@@ -439,12 +441,25 @@ final class Rollouts {
                         .count();
     }
 
-    /** Returns whether a replica serves nothing, because its snapshot lacks a removed field. */
+    /** Returns whether a removed field stops a group of its own, or fails entities of a shared log, which must keep serving. */
     private boolean isRefused() {
+        return cluster.nodes().stream().flatMap(this::replicasOn).anyMatch(status -> {
+            boolean isShared = !status.parts().isEmpty();
+            cluster.require(!isShared || !status.release().skipsData(), "A rollback has stopped a shared log", status);
+            return isShared
+                    ? status.release().unreadableCount() > 0
+                    : status.release().skipsData();
+        });
+    }
+
+    /** A node without peers is ready before it has checked its disk store. */
+    private boolean isChecking(NodeId node) {
+        return replicasOn(node).anyMatch(status -> status.release().isChecking());
+    }
+
+    private Stream<ReplicaStatus> replicasOn(NodeId node) {
         return cluster.invariants().layout().groups(Cart.KEY).stream()
-                .flatMap(group -> cluster.nodes().stream()
-                        .flatMap(node -> commands.status(node, cluster.raftGroupOf(group.name())).stream()))
-                .anyMatch(status -> status.release().skipsData());
+                .flatMap(group -> commands.status(node, cluster.raftGroupOf(group.name())).stream());
     }
 
     private SimulatedSystem systemOf(Set<Edit> release) {

@@ -324,6 +324,7 @@ final class TransactionChecker {
                 yield call.isRun && !cluster.isFailureFree() && (!call.isProcedure || mayFallBack);
             }
             case ReplicationException.DuplicateKey _ -> kinds.contains(Kind.ADD) && program.has(Feature.UNIQUE);
+            case ReplicationException.UniqueUnavailable _ when call.mayBeUnreadable -> program.has(Feature.UNIQUE);
             case ReplicationException.OutboxFull _ -> kinds.contains(Kind.SEND);
             case ReplicationException.ViewUnavailable unavailable -> {
                 boolean listsRecords = Stream.concat(call.recordReads.stream(), call.recordWrites.stream())

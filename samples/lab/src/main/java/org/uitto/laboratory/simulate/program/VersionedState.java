@@ -269,7 +269,7 @@ public record VersionedState(
         }
     }
 
-    /** Fills the new field without a declaration, and keeps the old one up to date. */
+    /** A faulty version, which fills the new field without a declaration. */
     record Sum3(long value, long negated) {
         Sum3 {
             negated = negated == 0 ? -value : negated;
@@ -284,6 +284,7 @@ public record VersionedState(
         }
     }
 
+    @SchemaVersion(2)
     @Removed("value")
     record Sum4(long negated) {
         static Sum4 of(long value) {
@@ -295,7 +296,7 @@ public record VersionedState(
         }
     }
 
-    /** Like {@link Sum3}, with a declaration. */
+    /** Fills the new field, and keeps the old one up to date. */
     @SchemaVersion(2)
     record Sum5(long value, long negated) {
         Sum5 {
@@ -323,19 +324,7 @@ public record VersionedState(
         }
     }
 
-    /** Like {@link Sum2}, with the annotation that the rollback of an undeclared migration needs. */
-    @NotMigrated("value")
-    record Sum7(long value, long negated) {
-        static Sum7 of(long value) {
-            return new Sum7(value, 0);
-        }
-
-        long sum() {
-            return value;
-        }
-    }
-
-    /** Like {@link Sum7}, with the version that the rollback of a declared migration needs to write durable states. */
+    /** Like {@link Sum2}, with the annotations that the rollback of the migration needs. */
     @SchemaVersion(2)
     @NotMigrated("value")
     record Sum0(long value, long negated) {
@@ -348,23 +337,7 @@ public record VersionedState(
         }
     }
 
-    /** Like {@link Sum3}, but also reads the states that {@link Sum4} has logged. */
-    @Removed("value")
-    record Sum8(long value, long negated) {
-        Sum8 {
-            negated = negated == 0 ? -value : negated;
-        }
-
-        static Sum8 of(long value) {
-            return new Sum8(value, 0);
-        }
-
-        long sum() {
-            return -negated;
-        }
-    }
-
-    /** Like {@link Sum8}, with a declaration. */
+    /** Like {@link Sum5}, but also reads the states that {@link Sum4} has logged. */
     @SchemaVersion(2)
     @Removed("value")
     record Sum9(long value, long negated) {

@@ -102,7 +102,7 @@ public final class ProgramWorkload implements Workload {
         this.cluster = cluster;
         this.random = world.random("schedule");
         this.client = new ProgramRequests(program, cluster);
-        this.views = new ViewChecker(program, cluster);
+        this.views = new ViewChecker(program, cluster, this::mayRefuseSince);
         this.unique = new UniqueChecker(program, cluster);
         this.types = new HostedTypes(cluster);
         this.transactions = new TransactionRequests(program, cluster, client, types);
@@ -238,6 +238,10 @@ public final class ProgramWorkload implements Workload {
         rollouts.mayRollBackDuringSplit(this::sendToOlderRelease);
         rollouts.mayRollBackBesideBusyTypes(this::sendToOlderRelease);
         return CompletableFuture.completedFuture(true);
+    }
+
+    private boolean mayRefuseSince(long startNanos) {
+        return rollouts.mayRefuse(startNanos, world.nowNanos());
     }
 
     /** Reads and changes each entity after a forced rollback. The model later shows whether that release has read or kept only a part of one. */

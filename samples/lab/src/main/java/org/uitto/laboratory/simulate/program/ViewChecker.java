@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -92,6 +93,7 @@ final class ViewChecker {
 
     private final Program program;
     private final EntityCluster cluster;
+    private final LongPredicate mayRefuseSince;
 
     private final World world;
     private final SeededRandom random;
@@ -103,7 +105,9 @@ final class ViewChecker {
     /** The model of each entity at the latest check. */
     Map<String, ReferenceModel> models = Map.of();
 
-    ViewChecker(Program program, EntityCluster cluster) {
+    /** @param mayRefuseSince whether a release may have refused an entity since a time, which disables its views */
+    ViewChecker(Program program, EntityCluster cluster, LongPredicate mayRefuseSince) {
+        this.mayRefuseSince = mayRefuseSince;
         this.program = program;
         this.cluster = cluster;
 
@@ -135,7 +139,7 @@ final class ViewChecker {
             if (thrown == null) {
                 answers.add(new Answer(query, sender, sentNanos, world.nowNanos(), result));
             } else if (process.process().isAlive()
-                    && !isAllowed(StageFailures.causeOf(thrown))
+                    && !isAllowed(StageFailures.causeOf(thrown), sentNanos)
                     && !(mayFail && StageFailures.causeOf(thrown) instanceof ReplicationException.ViewUnavailable)) {
                 world.fail(new AssertionError("A query failed: " + query + ": " + thrown, thrown));
             }
@@ -146,11 +150,12 @@ final class ViewChecker {
         return waitingSenders.stream().noneMatch(sender -> sender.process().isAlive());
     }
 
-    private boolean isAllowed(Throwable failure) {
+    private boolean isAllowed(Throwable failure, long sentNanos) {
         ErrorCode code = ErrorCode.of(failure);
         if (failure instanceof ReplicationException.ViewUnavailable unavailable) {
             boolean mayLackView = program.has(Operation.UPDATE) || program.has(Operation.UPGRADE);
             return unavailable.isBuilding()
+                    || (code == ErrorCode.VIEW_DISABLED && mayRefuseSince.test(sentNanos))
                     || (mayLackView && code != ErrorCode.VIEW_DISABLED && code != ErrorCode.VIEW_CHANGED);
         }
         if (!cluster.checksLogs() && code == ErrorCode.FOREIGN_TOKEN) {

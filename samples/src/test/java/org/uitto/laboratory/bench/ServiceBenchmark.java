@@ -7,7 +7,6 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import com.google.common.io.Closer;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -95,7 +94,7 @@ final class ServiceBenchmark implements Callable<Integer> {
         try (Closer running = Closer.create()) {
             addWarm(startBesideOneType(running));
             for (String variant : variants) {
-                addWarm(running.register(start(variant)));
+                addWarm(running.register(ServiceCluster.ofVariant(variant, options.jvmOptions, ServiceNode.class, Integer.toString(typeCount))));
             }
             if (!options.omitsPostgresql) {
                 addWallets(running.register(new ReplicatedPostgresql()));
@@ -116,11 +115,11 @@ final class ServiceBenchmark implements Callable<Integer> {
     private ServiceCluster startBesideOneType(Closer running) throws IOException {
         double singleSeconds = 0;
         if (!omitsSingleStart) {
-            try (ServiceCluster single = start("Uitto with 1 type", OWN_CLASS_PATH, options.jvmOptions, 1)) {
+            try (ServiceCluster single = start("Uitto with 1 type", 1)) {
                 singleSeconds = single.startSeconds();
             }
         }
-        ServiceCluster cluster = running.register(start("Uitto", OWN_CLASS_PATH, options.jvmOptions, typeCount));
+        ServiceCluster cluster = running.register(start("Uitto", typeCount));
         if (!omitsSingleStart) {
             System.out.printf(
                     Locale.ROOT,
@@ -131,18 +130,8 @@ final class ServiceBenchmark implements Callable<Integer> {
         return cluster;
     }
 
-    private ServiceCluster start(String variant) throws IOException {
-        if (variant.endsWith(".jar")) {
-            return start(variant, PerformanceCluster.classPathOf(Path.of(variant)), options.jvmOptions, typeCount);
-        }
-        List<String> jvmOptions = new ArrayList<>(options.jvmOptions);
-        jvmOptions.add(variant);
-        return start(variant, OWN_CLASS_PATH, jvmOptions, typeCount);
-    }
-
-    private static ServiceCluster start(String name, String classPath, List<String> jvmOptions, int types)
-            throws IOException {
-        return new ServiceCluster(name, classPath, jvmOptions, ServiceNode.class, Integer.toString(types));
+    private ServiceCluster start(String name, int types) throws IOException {
+        return new ServiceCluster(name, OWN_CLASS_PATH, options.jvmOptions, ServiceNode.class, Integer.toString(types));
     }
 
     private void addWarm(ServiceCluster cluster) throws IOException {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.IntFunction;
 import org.HdrHistogram.Histogram;
+import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.tools.server.LoopbackPorts;
 
 /** Three {@link ServiceProcess} nodes with only {@code uitto.conf} and a shared log. Each sends a third of the load, and exits with this process. */
@@ -73,6 +74,18 @@ final class ServiceCluster implements Closeable {
                 folder);
     }
 
+    /** Starts a cluster that runs another samples jar, or has a further JVM option. */
+    static ServiceCluster ofVariant(String variant, List<String> jvmOptions, Class<?> main, String... arguments)
+            throws IOException {
+        if (variant.endsWith(".jar")) {
+            return new ServiceCluster(
+                    variant, PerformanceCluster.classPathOf(Path.of(variant)), jvmOptions, main, arguments);
+        }
+        List<String> options = new ArrayList<>(jvmOptions);
+        options.add(variant);
+        return new ServiceCluster(variant, LocalCluster.OWN_CLASS_PATH, options, main, arguments);
+    }
+
     String name() {
         return name;
     }
@@ -88,6 +101,13 @@ final class ServiceCluster implements Closeable {
                                 node.info().totalCpuDuration().orElseThrow().toMillis())
                         .sum()
                 / 1e3;
+    }
+
+    /** Returns the bytes that all nodes have allocated so far. */
+    long allocatedBytes() throws IOException {
+        return ask(_ -> ServiceProcess.ALLOCATED).stream()
+                .mapToLong(reply -> Long.parseLong(reply[0]))
+                .sum();
     }
 
     Turn run(Load load, int seconds) throws IOException {

@@ -2,11 +2,13 @@ package org.uitto.laboratory.bench;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.sun.management.ThreadMXBean;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -24,6 +26,9 @@ import org.uitto.laboratory.internal.run.Latencies;
 /** Runs an application as a process of a {@link ServiceCluster}, which sends it one request in each input line. */
 final class ServiceProcess {
     static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+    /** Replies with the bytes that the process has allocated on its heap so far. */
+    static final String ALLOCATED = "allocated";
 
     private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
     private static final String SHARED_LOG = "uitto.entities.shared-log";
@@ -52,7 +57,10 @@ final class ServiceProcess {
             System.out.println(PerformanceProcess.REPLY);
             BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
             for (String line = input.readLine(); line != null; line = input.readLine()) {
-                System.out.println(PerformanceProcess.REPLY + application.handle(line.split(" ", -1)));
+                System.out.println(PerformanceProcess.REPLY
+                        + (line.equals(ALLOCATED)
+                                ? ManagementFactory.getPlatformMXBean(ThreadMXBean.class).getTotalThreadAllocatedBytes()
+                                : application.handle(line.split(" ", -1))));
             }
         } catch (Exception e) {
             System.err.println("A node of the benchmark failed: " + e);

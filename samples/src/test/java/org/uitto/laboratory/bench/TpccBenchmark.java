@@ -50,6 +50,39 @@ final class TpccBenchmark implements Callable<Integer> {
         }
     }
 
+    /** What all nodes have used for one transaction. */
+    private record Cost(double cpuMicros, double allocatedKib) {}
+
+    /** A cluster, and its results. */
+    private static final class Side {
+        final ServiceCluster cluster;
+        final ListMultimap<Load, Turn> turns = LinkedListMultimap.create();
+        final ListMultimap<Load, Cost> costs = LinkedListMultimap.create();
+        long failedCount;
+
+        Side(ServiceCluster cluster) {
+            this.cluster = cluster;
+        }
+
+        void takeTurn(Load load, int seconds) throws IOException {
+            long bytesBefore = cluster.allocatedBytes();
+            double cpuSecondsBefore = cluster.cpuSeconds();
+            Turn turn = cluster.run(load, seconds);
+            double count = turn.perSecond() * seconds;
+            turns.put(load, turn);
+            costs.put(
+                    load,
+                    new Cost(
+                            (cluster.cpuSeconds() - cpuSecondsBefore) * 1e6 / count,
+                            (cluster.allocatedBytes() - bytesBefore) / 1024.0 / count));
+            failedCount += turn.failedCount();
+        }
+
+        Turn medianOf(Load load) {
+            return Turn.summaryOf(turns.get(load));
+        }
+    }
+
     private record SqlLoad(Work work, int connectionCount, TpccDatabases.Form form) {}
 
     @Mixin
@@ -87,8 +120,12 @@ final class TpccBenchmark implements Callable<Integer> {
             description = "PostgreSQL's numbers of connections.")
     List<Integer> connectionCounts = new ArrayList<>();
 
-    private final ListMultimap<Load, Turn> turns = LinkedListMultimap.create();
-    private final ListMultimap<Load, Double> cpuMicros = LinkedListMultimap.create();
+    @Option(
+            names = "--beside",
+            description = "Adds a cluster that runs this samples jar, or has this further JVM option. Repeatable.")
+    List<String> variants = new ArrayList<>();
+
+    private final List<Side> sides = new ArrayList<>();
     private final ListMultimap<SqlLoad, Turn> sqlTurns = LinkedListMultimap.create();
 
     private TpccBenchmark() {}
@@ -133,28 +170,33 @@ final class TpccBenchmark implements Callable<Integer> {
                             options.turnSeconds);
                 }
             }
-            ServiceCluster cluster = running.register(new ServiceCluster(
-                    "Uitto", OWN_CLASS_PATH, options.jvmOptions, TpccNode.class, "" + scale.warehouses(), "" + shrink));
-            cluster.askFirst(TpccNode.LOAD);
-            long failedCount = options.warmUp(cluster, this::warmUpLoad);
+            String[] size = {"" + scale.warehouses(), "" + shrink};
+            addWarm(running.register(
+                    new ServiceCluster("Uitto", OWN_CLASS_PATH, options.jvmOptions, TpccNode.class, size)));
+            for (String variant : variants) {
+                addWarm(running.register(ServiceCluster.ofVariant(variant, options.jvmOptions, TpccNode.class, size)));
+            }
             for (int round = 0; round < options.roundCount; round++) {
                 for (Mix mix : mixes) {
                     for (int warehouses : mix == Mix.ALL ? warehouseCounts : List.of(scale.warehouses())) {
-                        takeTurns(cluster, databases, new Work(mix, warehouses));
+                        takeTurns(round % 2 == 0 ? sides : sides.reversed(), databases, new Work(mix, warehouses));
                     }
                 }
             }
-            printTable();
-            boolean isRight = check(
-                    cluster,
-                    failedCount
-                            + turns.values().stream()
-                                    .mapToLong(Turn::failedCount)
-                                    .sum());
-            return (databases == null || check(databases)) && isRight
-                    ? CommandLine.ExitCode.OK
-                    : CommandLine.ExitCode.SOFTWARE;
+            sides.forEach(this::printTable);
+            boolean isRight = databases == null || check(databases);
+            for (Side side : sides) {
+                isRight &= check(side.cluster, side.failedCount);
+            }
+            return isRight ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
         }
+    }
+
+    private void addWarm(ServiceCluster cluster) throws IOException {
+        Side side = new Side(cluster);
+        cluster.askFirst(TpccNode.LOAD);
+        side.failedCount = options.warmUp(cluster, this::warmUpLoad);
+        sides.add(side);
     }
 
     /** Every third turn has one of the mixes, so that the JIT compiler has seen each alone. */
@@ -166,17 +208,13 @@ final class TpccBenchmark implements Callable<Integer> {
                 forms.get(turn % forms.size()));
     }
 
-    private void takeTurns(ServiceCluster cluster, @Nullable TpccDatabases databases, Work work)
+    private void takeTurns(List<Side> inOrder, @Nullable TpccDatabases databases, Work work)
             throws IOException, InterruptedException {
         for (Form form : forms) {
             for (int inFlight : inFlightCounts) {
-                Load load = new Load(work, inFlight, form);
-                double cpuSecondsBefore = cluster.cpuSeconds();
-                Turn turn = cluster.run(load, options.turnSeconds);
-                turns.put(load, turn);
-                cpuMicros.put(
-                        load,
-                        (cluster.cpuSeconds() - cpuSecondsBefore) * 1e6 / (turn.perSecond() * options.turnSeconds));
+                for (Side side : inOrder) {
+                    side.takeTurn(new Load(work, inFlight, form), options.turnSeconds);
+                }
             }
         }
         for (TpccDatabases.Form form : TpccDatabases.Form.values()) {
@@ -190,23 +228,31 @@ final class TpccBenchmark implements Callable<Integer> {
         }
     }
 
-    private void printTable() {
+    /** The table of a variant also has the rate of the first cluster divided by its own. */
+    private void printTable(Side side) {
+        boolean isVariant = !side.equals(sides.getFirst());
         System.out.printf(
-                "%n| Transactions | Warehouses | In flight | Form | Uitto (p50 / p99) | Failed | CPU time of all nodes |%s%n%s|%n",
+                "%n| Transactions | Warehouses | In flight | Form | %s (p50 / p99) | Failed | CPU time of all nodes | Allocated |%s%s%n%s|%n",
+                side.cluster.name(),
+                isVariant ? " Uitto's ratio to it |" : "",
                 options.omitsPostgresql ? "" : " PostgreSQL's best (p50 / p99) | Ratio |",
-                "|---".repeat(options.omitsPostgresql ? 7 : 9));
-        for (Load load : turns.keySet()) {
-            Turn turn = Turn.summaryOf(turns.get(load));
+                "|---".repeat((options.omitsPostgresql ? 8 : 10) + (isVariant ? 1 : 0)));
+        for (Load load : side.turns.keySet()) {
+            Turn turn = side.medianOf(load);
             System.out.printf(
                     Locale.ROOT,
-                    "| %s | %d | %d | `%s` | %s | %d | %,.0f µs |",
+                    "| %s | %d | %d | `%s` | %s | %d | %,.0f µs | %,.0f KiB |",
                     nameOf(load.work.mix).replace('_', ' '),
                     load.work.warehouses,
                     load.inFlight,
                     nameOf(load.form),
                     turn.figures(),
                     turn.failedCount(),
-                    Performance.median(cpuMicros.get(load), Double::doubleValue));
+                    Performance.median(side.costs.get(load), Cost::cpuMicros),
+                    Performance.median(side.costs.get(load), Cost::allocatedKib));
+            if (isVariant) {
+                System.out.printf(Locale.ROOT, " %.2f |", sides.getFirst().medianOf(load).perSecond() / turn.perSecond());
+            }
             sqlTurns.keySet().stream()
                     .filter(sql -> sql.work.equals(load.work) && sql.connectionCount <= load.inFlight)
                     .max(Comparator.comparingDouble(
@@ -237,9 +283,9 @@ final class TpccBenchmark implements Callable<Integer> {
         }
         boolean isExact = moreOrders >= 0 && morePayments >= 0 && moreOrders + morePayments <= failedCount;
         System.out.printf(
-                "Uitto has stored %s orders and %s payments, which is %s: %s and %s more than acknowledged, with %s failed calls%n",
-                stored[0], stored[1], isExact ? "right" : "WRONG", moreOrders, morePayments, failedCount);
-        return report("Uitto", stored[2]) && isExact;
+                "%s has stored %s orders and %s payments, which is %s: %s and %s more than acknowledged, with %s failed calls%n",
+                cluster.name(), stored[0], stored[1], isExact ? "right" : "WRONG", moreOrders, morePayments, failedCount);
+        return report(cluster.name(), stored[2]) && isExact;
     }
 
     private static boolean check(TpccDatabases databases) throws IOException, InterruptedException {

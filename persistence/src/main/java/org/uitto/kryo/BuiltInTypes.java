@@ -51,6 +51,8 @@ import org.uitto.kryo.internal.builtin.MapSerializer;
  * never changes, and its id is never reused.
  */
 final class BuiltInTypes implements JavaTimeSerializers.Sink {
+    static final int IMMUTABLE_LIST_ID = 50;
+
     private final RegistrationTableBuilder table;
     private final KryoLimits limits;
 
@@ -217,7 +219,7 @@ final class BuiltInTypes implements JavaTimeSerializers.Sink {
     private void registerImmutableCollections() {
         List<Integer> list = List.of(1, 2, 3);
         table.builtIn(
-                50,
+                IMMUTABLE_LIST_ID,
                 list.getClass(),
                 new CollectionSerializer<List<Object>>(limits.counts(), BuiltInTypes::immutableList));
         for (List<?> other : List.of(

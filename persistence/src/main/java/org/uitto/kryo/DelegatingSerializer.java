@@ -96,7 +96,7 @@ final class DelegatingSerializer extends ImmutableSerializer<Object> {
 
     /** Returns the length of a serialized value with its class id, or that before its compression by a Jackson serializer. */
     static int uncompressedLength(byte[] value) {
-        if (value.length < MIN_COMPRESSED_BYTES || value[0] != ID + 1) {
+        if (value.length < MIN_COMPRESSED_BYTES) {
             return value.length;
         }
         Input input = new Input(new ByteArrayInputStream(value, 1, value.length - 1), MIN_COMPRESSED_BYTES);

@@ -5,8 +5,8 @@ import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.Registration;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
-import java.util.HashMap;
-import java.util.Map;
+import com.esotericsoftware.kryo.util.IdentityMap;
+import com.esotericsoftware.kryo.util.IntMap;
 import java.util.Objects;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -21,15 +21,9 @@ import org.uitto.kryo.internal.schema.RegistrationTable;
  */
 @SuppressWarnings("rawtypes")
 final class FixedClassResolver implements ClassResolver {
-    private static final int LOW_IDS = 2048;
-
     private final RegistrationTable table;
-    private final Map<Class<?>, Registration> byClass = new HashMap<>();
-    private final Map<Integer, Registration> byId = new HashMap<>();
-    /**
-     * A faster lookup for the lowest ids of {@link #byId}, which include all of Uitto's and most of an application's.
-     */
-    private final @Nullable Registration[] byLowId = new Registration[LOW_IDS];
+    private final IdentityMap<Class<?>, Registration> byClass = new IdentityMap<>();
+    private final IntMap<Registration> byId = new IntMap<>();
 
     private @Nullable Kryo kryo;
     private boolean open;
@@ -75,7 +69,7 @@ final class FixedClassResolver implements ClassResolver {
 
     @Override
     public @Nullable Registration getRegistration(int classId) {
-        Registration registration = classId >= 0 && classId < LOW_IDS ? byLowId[classId] : byId.get(classId);
+        Registration registration = byId.get(classId);
         if (registration != null || !open) {
             return registration;
         }
@@ -100,6 +94,7 @@ final class FixedClassResolver implements ClassResolver {
 
     @Override
     public @Nullable Registration readClass(Input input) {
+        int position = input.position();
         int written = input.readVarInt(true);
         if (written == 0) {
             return null;
@@ -110,6 +105,7 @@ final class FixedClassResolver implements ClassResolver {
                     Omission.ofClass(written - 1),
                     ((UittoKryo) Objects.requireNonNull(kryo)).describeUnknown(written - 1));
         }
+        ((UittoKryo) Objects.requireNonNull(kryo)).capture().onClass(registration, position);
         return registration;
     }
 
@@ -139,9 +135,6 @@ final class FixedClassResolver implements ClassResolver {
                 ((UittoKryo) Objects.requireNonNull(kryo)).newSerializer(registered),
                 registered.id());
         byId.put(registered.id(), registration);
-        if (registered.id() < LOW_IDS) {
-            byLowId[registered.id()] = registration;
-        }
         return registration;
     }
 }

@@ -291,7 +291,12 @@ public final class KryoCodec implements Extension {
 
     /** Serializes a {@linkplain SerializerBindings payload} to a form that can replace it within a larger object. */
     public RestingValue rest(Object value) throws KryoSerializationException {
-        return writer.rest(value);
+        return rest(value, 0);
+    }
+
+    /** Like {@link #rest(Object)}, for a value that must also fit the depth limit inside of {@code depth} objects. */
+    public RestingValue rest(Object value, int depth) throws KryoSerializationException {
+        return writer.rest(value, depth);
     }
 
     /** Deserializes the result of {@link #rest}. */

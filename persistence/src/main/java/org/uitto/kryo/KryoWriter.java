@@ -70,14 +70,17 @@ final class KryoWriter {
         }
     }
 
-    RestingValue rest(Object value) throws KryoSerializationException {
-        RegisteredType type = codec.bindings().delegateFor(value) == null ? codec.registered(value) : null;
+    RestingValue rest(Object value, int depth) throws KryoSerializationException {
         KryoContext context = codec.borrow();
         try {
+            context.kryo.setMaxDepth(codec.limits().maxDepth() - depth);
             return RestingValue.of(context.kryo, value, context.output);
-        } catch (Throwable e) {
-            throw failures.unwritable(type == null ? delegated(value) : type, ApplicationExceptionPolicy.contain(e));
+        } catch (Throwable thrown) {
+            Throwable e = ApplicationExceptionPolicy.contain(thrown);
+            throw failures.unwritable(
+                    codec.bindings().delegateFor(value) == null ? codec.registered(value) : delegated(value), e);
         } finally {
+            context.kryo.endStandalone();
             codec.release(context);
         }
     }

@@ -21,10 +21,18 @@ import org.uitto.kryo.internal.io.GuardedInput;
 @InternalApi
 public final class RestingValue {
     private final byte[] bytes;
+    private final int from;
+    private final int to;
     private final ClassShapes shapes;
 
     private RestingValue(byte[] bytes, ClassShapes shapes) {
+        this(bytes, 0, bytes.length, shapes);
+    }
+
+    private RestingValue(byte[] bytes, int from, int to, ClassShapes shapes) {
         this.bytes = bytes;
+        this.from = from;
+        this.to = to;
         this.shapes = shapes;
     }
 
@@ -36,7 +44,7 @@ public final class RestingValue {
     }
 
     Object value(UittoKryo kryo, GuardedInput input) {
-        input.setBuffer(bytes);
+        input.setBuffer(bytes, from, lengthBytes());
         kryo.readContext().begin(null, null);
         return kryo.readClassAndObject(input);
     }
@@ -50,27 +58,37 @@ public final class RestingValue {
         return new RestingValue(Arrays.copyOfRange(array, from, to), shapes);
     }
 
+    /** Like {@link #copyOf}, but shares {@code array}, which must never change. */
+    public static RestingValue sliceOf(byte[] array, int from, int to, ClassShapes shapes) {
+        return new RestingValue(array, from, to, shapes);
+    }
+
+    /** Returns this value, or a copy if it is a {@linkplain #sliceOf slice}, which keeps a larger array in memory. */
+    public RestingValue compact() {
+        return lengthBytes() == bytes.length ? this : copyOf(bytes, from, to, shapes);
+    }
+
     /**
      * Copies the bytes to {@code array} at {@code offset}, for callers that pack many values without an object for
      * each.
      */
     public void copyTo(byte[] array, int offset) {
-        System.arraycopy(bytes, 0, array, offset, bytes.length);
+        System.arraycopy(bytes, from, array, offset, lengthBytes());
     }
 
     /** Returns the serialized size. */
     public int lengthBytes() {
-        return bytes.length;
+        return to - from;
     }
 
     /** Returns the serialized size without the compression of a Jackson serializer. */
     public int uncompressedLengthBytes() {
-        return DelegatingSerializer.uncompressedLength(bytes);
+        return isDelegated() ? DelegatingSerializer.uncompressedLength(compact().bytes) : lengthBytes();
     }
 
     /** Returns whether a serializer other than Kryo has written the value. */
     public boolean isDelegated() {
-        return bytes[0] == DelegatingSerializer.ID + 1;
+        return bytes[from] == DelegatingSerializer.ID + 1;
     }
 
     /** Returns the schemas of the value's classes. */
@@ -83,7 +101,7 @@ public final class RestingValue {
         UittoKryo own = (UittoKryo) kryo;
         KryoCodec codec = own.codec();
         if (isDelegated() && CanonicalForm.isActive()) {
-            DelegatingSerializer.writeCanonical(kryo, new Input(bytes, 1, bytes.length - 1), output);
+            DelegatingSerializer.writeCanonical(kryo, new Input(bytes, from + 1, lengthBytes() - 1), output);
         } else if (codec != null && codec.writesHashCodes() && CanonicalForm.isActive()) {
             try {
                 write(kryo, output, codec.wake(this));
@@ -92,7 +110,7 @@ public final class RestingValue {
             }
         } else {
             own.collector().collect(shapes);
-            output.writeBytes(bytes);
+            output.writeBytes(bytes, from, lengthBytes());
         }
     }
 
@@ -138,16 +156,16 @@ public final class RestingValue {
 
     /** Returns a hash of the bytes. */
     public int hashOfBytes() {
-        return Arrays.hashCode(bytes);
+        return Arrays.hashCode(compact().bytes);
     }
 
     /** Orders values by their bytes. */
     public int compareBytes(RestingValue other) {
-        return Arrays.compare(bytes, other.bytes);
+        return Arrays.compare(bytes, from, to, other.bytes, other.from, other.to);
     }
 
     /** Returns whether {@code other} has the same bytes. Equal values can have different bytes. */
     public boolean hasBytesOf(RestingValue other) {
-        return Arrays.equals(bytes, other.bytes);
+        return Arrays.equals(bytes, from, to, other.bytes, other.from, other.to);
     }
 }

@@ -36,6 +36,7 @@ final class UittoKryo extends Kryo implements CanonicalOrder.Context {
     private final ShapeReader shapeReader;
     private final SchemaCollector collector;
     private final ReadContext readContext = new ReadContext();
+    private final ValueCapture capture = new ValueCapture(this);
     private final UnknownValueSkipper skipper;
     private final Deque<Output> scratches = new ArrayDeque<>();
     private final RegisteredLibrarySerializer.Progress libraryProgress = new RegisteredLibrarySerializer.Progress();
@@ -97,6 +98,16 @@ final class UittoKryo extends Kryo implements CanonicalOrder.Context {
         setMaxDepth(limits.maxDepth());
     }
 
+    /** A {@link RestingValue} stands for its value. */
+    @Override
+    public void writeClassAndObject(Output output, @Nullable Object object) {
+        if (object instanceof RestingValue serialized) {
+            serialized.write(this, output);
+        } else {
+            super.writeClassAndObject(output, object);
+        }
+    }
+
     /** Writes a {@linkplain SerializerBindings payload} with its class id. */
     void writePayload(Output output, @Nullable Object value) {
         if (value != null && codec != null && codec.bindings().delegateFor(value) != null) {
@@ -138,6 +149,10 @@ final class UittoKryo extends Kryo implements CanonicalOrder.Context {
         return readContext;
     }
 
+    ValueCapture capture() {
+        return capture;
+    }
+
     RegisteredLibrarySerializer.Progress libraryProgress() {
         return libraryProgress;
     }
@@ -146,6 +161,7 @@ final class UittoKryo extends Kryo implements CanonicalOrder.Context {
     public void reset() {
         super.reset();
         libraryProgress.isIdPending = false;
+        capture.cancel();
     }
 
     UnknownValueSkipper skipper() {

@@ -67,6 +67,7 @@ public final class ClassModel {
     private final boolean isMutable;
     private final Map<String, Boolean> overridden = new ConcurrentHashMap<>();
     private @Nullable ValueBuilder builder;
+    private @Nullable Boolean isAlwaysImmutable;
 
     private ClassModel(Class<?> type) {
         this.type = type;
@@ -89,6 +90,16 @@ public final class ClassModel {
         }
         ClassModel known = JDK_MODELS.get(type);
         return known != null ? known : JDK_MODELS.computeIfAbsent(type, ClassModel::new);
+    }
+
+    /** Returns whether the class proves each of its objects deeply immutable. */
+    public boolean isAlwaysImmutable() {
+        Boolean known = isAlwaysImmutable;
+        if (known == null) {
+            known = DeclaredType.of(type).isImmutable();
+            isAlwaysImmutable = known;
+        }
+        return known;
     }
 
     private static List<FieldModel> fieldsOf(Class<?> type) {

@@ -94,7 +94,8 @@ final class ServiceBenchmark implements Callable<Integer> {
         try (Closer running = Closer.create()) {
             addWarm(startBesideOneType(running));
             for (String variant : variants) {
-                addWarm(running.register(ServiceCluster.ofVariant(variant, options.jvmOptions, ServiceNode.class, Integer.toString(typeCount))));
+                addWarm(running.register(ServiceCluster.ofVariant(
+                        variant, options.jvmOptions, ServiceNode.class, Integer.toString(typeCount))));
             }
             if (!options.omitsPostgresql) {
                 addWallets(running.register(new ReplicatedPostgresql()));

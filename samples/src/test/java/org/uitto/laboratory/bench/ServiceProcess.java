@@ -59,7 +59,8 @@ final class ServiceProcess {
             for (String line = input.readLine(); line != null; line = input.readLine()) {
                 System.out.println(PerformanceProcess.REPLY
                         + (line.equals(ALLOCATED)
-                                ? ManagementFactory.getPlatformMXBean(ThreadMXBean.class).getTotalThreadAllocatedBytes()
+                                ? ManagementFactory.getPlatformMXBean(ThreadMXBean.class)
+                                        .getTotalThreadAllocatedBytes()
                                 : application.handle(line.split(" ", -1))));
             }
         } catch (Exception e) {

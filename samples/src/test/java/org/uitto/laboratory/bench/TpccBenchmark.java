@@ -251,7 +251,8 @@ final class TpccBenchmark implements Callable<Integer> {
                     Performance.median(side.costs.get(load), Cost::cpuMicros),
                     Performance.median(side.costs.get(load), Cost::allocatedKib));
             if (isVariant) {
-                System.out.printf(Locale.ROOT, " %.2f |", sides.getFirst().medianOf(load).perSecond() / turn.perSecond());
+                System.out.printf(
+                        Locale.ROOT, " %.2f |", sides.getFirst().medianOf(load).perSecond() / turn.perSecond());
             }
             sqlTurns.keySet().stream()
                     .filter(sql -> sql.work.equals(load.work) && sql.connectionCount <= load.inFlight)
@@ -284,7 +285,13 @@ final class TpccBenchmark implements Callable<Integer> {
         boolean isExact = moreOrders >= 0 && morePayments >= 0 && moreOrders + morePayments <= failedCount;
         System.out.printf(
                 "%s has stored %s orders and %s payments, which is %s: %s and %s more than acknowledged, with %s failed calls%n",
-                cluster.name(), stored[0], stored[1], isExact ? "right" : "WRONG", moreOrders, morePayments, failedCount);
+                cluster.name(),
+                stored[0],
+                stored[1],
+                isExact ? "right" : "WRONG",
+                moreOrders,
+                morePayments,
+                failedCount);
         return report(cluster.name(), stored[2]) && isExact;
     }
 

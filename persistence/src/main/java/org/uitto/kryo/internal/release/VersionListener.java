@@ -15,6 +15,11 @@ public interface VersionListener extends ReadMode {
         return false;
     }
 
+    /** Returns whether the reader stores the values in their serialized form; see {@link org.uitto.kryo.ValueCapture}. */
+    default boolean keepsBytes() {
+        return false;
+    }
+
     /** Returns whether the data may have missed the conversion by an earlier release, as events always have. */
     default boolean mayBeUnconverted() {
         return false;

@@ -49,6 +49,20 @@ import org.uitto.replicated.KeepEvents;
 @KeepEvents(false)
 public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordCommand<T>, RecordBehavior.Changed<T>, T>
         implements Deletable<T> {
+    private static final ClassValue<Class<?>> RECORD_CLASS = new ClassValue<>() {
+        @Override
+        protected Class<?> computeValue(Class<?> type) {
+            if (type.getGenericSuperclass() instanceof ParameterizedType parent
+                    && parent.getRawType() == RecordBehavior.class
+                    && parent.getActualTypeArguments()[0] instanceof Class<?> argument) {
+                return argument;
+            }
+            throw new UnknownRecordClassException(type.getName()
+                    + " does not name its record class. Extend RecordBehavior directly, as in new RecordBehavior<User>(context) {}, with a class"
+                    + " that has no type parameters. A generic helper must take that factory as an argument");
+        }
+    };
+
     private final ActorSystem<?> system;
     private final EntityTypeKey<?> typeKey;
     final Class<?> recordClass;
@@ -77,16 +91,9 @@ public abstract class RecordBehavior<T> extends EventSourcedBehavior<RecordComma
     /** Creates a behavior without a context, for {@code EventSourcedBehaviorTestKit}. */
     protected RecordBehavior(ActorSystem<?> system, EntityTypeKey<RecordCommand<T>> typeKey, String id) {
         super(PersistenceId.ofUniqueId(typeKey.persistenceIdOf(id)));
-        if (!(getClass().getGenericSuperclass() instanceof ParameterizedType parent
-                && parent.getRawType() == RecordBehavior.class
-                && parent.getActualTypeArguments()[0] instanceof Class<?> argument)) {
-            throw new UnknownRecordClassException(getClass().getName()
-                    + " does not name its record class. Extend RecordBehavior directly, as in new RecordBehavior<User>(context) {}, with a class"
-                    + " that has no type parameters. A generic helper must take that factory as an argument");
-        }
         this.system = system;
         this.typeKey = typeKey;
-        this.recordClass = argument;
+        this.recordClass = RECORD_CLASS.get(getClass());
     }
 
     RecordBehavior(EntityContext<RecordCommand<T>> context, Class<T> recordClass) {

@@ -43,9 +43,8 @@ final class StateReads implements Reads {
     /** The version of each record. No copy can lack a field, because the replica's own classes have read it. */
     static final String VERSION = "";
 
-    /** @param behavior null in a rehearsal */
-    private record Part(
-            String name, EntityTable table, @Nullable Class<?> behavior) {}
+    /** A rehearsal knows no behavior, and assumes plain records. */
+    private record Part(String name, EntityTable table, boolean hasRecords, boolean isPlain) {}
 
     private final TransactionClient client;
     private final ProcedureCall.Source source;
@@ -71,7 +70,11 @@ final class StateReads implements Reads {
             Class<?> behavior = source.isRehearsal()
                     ? null
                     : (Class<?>) source.read(new InPart(name, new OpenPart<>(client.noReplyTo())));
-            part = new Part(name, (EntityTable) source.stateOf(name), behavior);
+            part = new Part(
+                    name,
+                    (EntityTable) source.stateOf(name),
+                    behavior == null || RecordBehavior.class.isAssignableFrom(behavior),
+                    behavior == null || PlainRecords.isPlain(behavior));
             parts.put(type, part);
         }
         return part;
@@ -91,7 +94,7 @@ final class StateReads implements Reads {
     @Override
     public List<RecordCommand.Current<?>> getSelected(EntityTypeKey<?> type, List<String> ids) {
         Part part = open(type);
-        if (part.behavior != null && !ids.isEmpty() && !RecordBehavior.class.isAssignableFrom(part.behavior)) {
+        if (!part.hasRecords && !ids.isEmpty()) {
             // Only its handler can show whether a wrapped behavior has records.
             throw source.run()
                     .interrupt(new ProcedureRun.NeedsCaller(type.name() + " is not known to be a type of records"));
@@ -100,8 +103,8 @@ final class StateReads implements Reads {
         List<RecordCommand.Current<?>> values = new ArrayList<>(ids.size());
         for (int i = 0; i < ids.size(); i++) {
             EntityRecord record = records.get(i);
-            boolean needsBehavior = (record != null && record.orFailed(ids.get(i)) instanceof FailedEntityRecord)
-                    || (part.behavior != null && !PlainRecords.isPlain(part.behavior));
+            boolean needsBehavior =
+                    (record != null && record.orFailed(ids.get(i)) instanceof FailedEntityRecord) || !part.isPlain;
             Optional<?> value = needsBehavior
                     ? ((RecordCommand.Current<?>) source.read(getOf(part, ids.get(i)))).value()
                     : valueOf(type, ids.get(i), record);

@@ -1,7 +1,8 @@
 package org.uitto.entity.transactions;
 
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.List;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.replicated.internal.part.ResultSources;
 
@@ -9,17 +10,28 @@ import org.uitto.replicated.internal.part.ResultSources;
 final class UsedEntities {
     private record Id(String type, String entityId) {}
 
-    /** It stops growing above {@link ResultSources#MAX_COUNT}. */
-    private final Set<Id> ids = new LinkedHashSet<>();
+    /** Few attempts need them, so repeats are removed only when there are many. It stops growing above {@link ResultSources#MAX_COUNT} different ones. */
+    private List<Id> ids = new ArrayList<>();
+
+    private boolean isFull;
 
     void add(EntityTypeKey<?> type, String entityId) {
-        if (ids.size() <= ResultSources.MAX_COUNT) {
+        if (!isFull) {
             ids.add(new Id(type.name(), entityId));
+            if (ids.size() > 2 * ResultSources.MAX_COUNT) {
+                removeRepeats();
+            }
         }
     }
 
+    private void removeRepeats() {
+        ids = new ArrayList<>(new LinkedHashSet<>(ids));
+        isFull = ids.size() > ResultSources.MAX_COUNT;
+    }
+
     long[] toSources() {
-        return ids.size() > ResultSources.MAX_COUNT
+        removeRepeats();
+        return isFull
                 ? new long[] {ResultSources.ALL}
                 : ids.stream()
                         .mapToLong(id -> ResultSources.of(id.type, id.entityId))

@@ -19,6 +19,7 @@ import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.view.ViewFunctions;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.RestingValue;
 import org.uitto.replicated.ReplicatedBehavior;
 import org.uitto.replicated.internal.behavior.AppliedEvent;
 import org.uitto.replicated.internal.behavior.HandlerRunner;
@@ -279,6 +280,9 @@ final class ActiveEntityCache<Command> {
 
     /** Returns {@code instance} with the state of {@code record}, and leaves the cache unchanged. */
     ActiveEntity<Command> activateWith(EntityInstance<Command> instance, @Nullable EntityRecord record) {
+        if (record != null) {
+            record.compact();
+        }
         return new ActiveEntity<>(
                 record,
                 record == null
@@ -362,12 +366,14 @@ final class ActiveEntityCache<Command> {
         return record;
     }
 
-    /** Returns the record of a {@linkplain PlainRecords plain} entity, which stays out of the cache. */
-    EntityRecord passivated(String id, Object value, long sequenceNr) {
-        EntityRecord record = new EntityRecord(observed(value), sequenceNr);
+    /** Returns the record of a {@linkplain PlainRecords plain} entity, which stays out of the cache. {@code bytes} is its value, if that is serialized already. */
+    @SuppressWarnings("ReferenceEquality") // An immutable value is its own copy.
+    EntityRecord passivated(String id, Object value, @Nullable RestingValue bytes, long sequenceNr) {
+        EntityRecord record = new EntityRecord(Objects.requireNonNullElse(bytes, observed(value)), sequenceNr);
         passivate(record);
         if (views != null && !defersRows) {
-            record.setViewRows(views.rowsOf(id, function -> function.apply(guard.copyOf(value))));
+            boolean isImmutable = guard.copyOf(value) == value;
+            record.setViewRows(views.rowsOf(id, function -> function.apply(isImmutable ? value : guard.copyOf(value))));
         }
         return record;
     }

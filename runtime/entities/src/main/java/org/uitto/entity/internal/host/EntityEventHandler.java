@@ -30,6 +30,7 @@ import org.uitto.kryo.StoredValue;
 import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.internal.behavior.AppliedEvent;
+import org.uitto.replicated.internal.codec.NumberedEvent;
 import org.uitto.replicated.internal.effect.Decision;
 import org.uitto.replicated.internal.machine.Decisions;
 
@@ -207,13 +208,7 @@ final class EntityEventHandler<Command> {
         String id = event.entityId();
         if (event instanceof Happened happened) {
             if (happened.event() instanceof RecordBehavior.Changed<?> changed && plain.includes(id, record)) {
-                return withValue(
-                        entities,
-                        slice,
-                        id,
-                        record,
-                        changed,
-                        happened.numbered().sequenceNr());
+                return withValue(entities, slice, id, record, changed, happened.numbered());
             }
             ActiveEntity<Command> before = active.activate(record, id);
             AppliedEvent<Object> applied = before.instance().runner().apply(before.life(), happened.numbered());
@@ -239,13 +234,13 @@ final class EntityEventHandler<Command> {
             String id,
             @Nullable EntityRecord record,
             RecordBehavior.Changed<?> changed,
-            long sequenceNr) {
+            NumberedEvent event) {
         if (changed.value().isEmpty()) {
             return without(entities, slice, id, record);
         }
         failures.onRemoved(id);
         return entities.with(
-                slice, id, record, active.passivated(id, changed.value().get(), sequenceNr));
+                slice, id, record, active.passivated(id, changed.value().get(), event.value(), event.sequenceNr()));
     }
 
     private EntityTable without(EntityTable entities, int slice, String id, @Nullable EntityRecord record) {

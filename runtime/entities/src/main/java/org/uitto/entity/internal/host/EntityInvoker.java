@@ -16,11 +16,15 @@ import org.uitto.entity.internal.host.ActiveEntityCache.ActiveEntity;
 import org.uitto.entity.internal.storage.CopyState;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.storage.NumberedEventSerializer;
 import org.uitto.entity.internal.timers.FiredTimer;
 import org.uitto.entity.internal.timers.NestedBehaviorTimers;
 import org.uitto.entity.internal.timers.TimerOwner;
 import org.uitto.entity.records.RecordBehavior.Changed;
 import org.uitto.entity.records.RecordCommand;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.RestingValue;
 import org.uitto.replicated.Effect;
 import org.uitto.replicated.Inside;
 import org.uitto.replicated.internal.behavior.AppliedEvent;
@@ -47,6 +51,7 @@ final class EntityInvoker<Command> {
     private final DeterminismCheck determinism;
     private final StateMachineContext context;
     private final MutableStateCopier guard;
+    private final KryoCodec codec;
 
     /** Null unless this node leads. */
     private @Nullable ActivationHandler<Command> activations;
@@ -64,6 +69,7 @@ final class EntityInvoker<Command> {
         this.events = events;
         this.groupCount = groupCount;
         this.guard = guard;
+        this.codec = KryoCodec.get(context.system());
         this.determinism = DeterminismCheck.of(context.changes());
 
         this.roundTrips =
@@ -140,7 +146,7 @@ final class EntityInvoker<Command> {
         }
         events.failures().onRemoved(id);
         List<Step> steps = List.of(Step.Reply.of(reply.replyTo(), () -> reply.messageFor(Done.getInstance())));
-        return Decision.<EntityEvent, EntityTable>of(entities, steps).consumed();
+        return Decision.ofConsumed(List.of(), entities, steps, false);
     }
 
     /** Makes the checks of an {@link Invocation}, and logs the same event. */
@@ -157,17 +163,25 @@ final class EntityInvoker<Command> {
         roundTrips.require(List.of(changed), value);
 
         NumberedEvent event = NumberedEvent.of(found == null ? 1 : found.sequenceNr() + 1, changed);
-        if (serialized != null && context.storage() != null) {
-            event = event.withBytes(serialized.bytes());
+        if (context.storage() != null) { // A test kit compares the events with those that it reads back.
+            event = serialized != null ? event.withBytes(serialized.bytes()) : withSerialized(event, value);
         }
         int slice = key.sliceOf(id);
-        EntityTable after = events.withValue(entities, slice, id, found, readBack, event.sequenceNr());
+        EntityTable after = events.withValue(entities, slice, id, found, readBack, event);
         Step step = Step.Reply.of(
                 reply.replyTo(), () -> reply.messageFor(value == null ? Done.getInstance() : guard.copyOf(value)));
-        Decision<EntityEvent, EntityTable> decision = Decision.<EntityEvent, EntityTable>of(entities, List.of(step))
-                .consumed()
-                .withEvents(List.of(new Happened(id, event)), after.withOwnEvent(slice, id));
-        return value == null ? decision.withEndOfLife() : decision;
+        return Decision.ofConsumed(
+                List.of(new Happened(id, event)), after.withOwnEvent(slice, id), List.of(step), value == null);
+    }
+
+    /** Serializes the value of a record once, for the state and for the log. */
+    private NumberedEvent withSerialized(NumberedEvent event, @Nullable Object value) {
+        try {
+            RestingValue bytes = value == null ? null : codec.rest(value, NumberedEventSerializer.VALUE_DEPTH);
+            return bytes == null || bytes.isDelegated() ? event : event.withValue(bytes);
+        } catch (KryoSerializationException _) {
+            return event; // Writing its entry fails in the same way, and rejects the command.
+        }
     }
 
     /** The handling of one command by one entity. */

@@ -46,6 +46,9 @@ public final class PlainRecords<Command> {
     /** Whether the factory has returned another behavior. It is then not called twice for each activation. */
     private boolean hasOtherBehaviors;
 
+    /** The behavior of all records, once the type is known to be a table. Its factory is Uitto's, and ignores the id. */
+    private @Nullable ReplicatedBehavior<Command, ?, ?> ofTable;
+
     PlainRecords(EntityTypeKey<Command> key, KryoCodec codec, ActiveEntityCache<Command> active) {
         this.key = key;
         this.codec = codec;
@@ -62,25 +65,37 @@ public final class PlainRecords<Command> {
         return behaviorOf(id, record) != null;
     }
 
-    /** Calls the factory each time, because it may reject an id, or choose the behavior by it. */
+    /** Calls an application's factory each time, because it may reject an id, or choose the behavior by it. */
     private @Nullable ReplicatedBehavior<Command, ?, ?> behaviorOf(String id, @Nullable EntityRecord record) {
         if (hasOtherBehaviors
                 || active.contains(id)
                 || record instanceof FailedEntityRecord
                 || (record != null && (!record.isSerialized() || record.times().length > 0))) {
             return null;
+        } else if (ofTable != null) {
+            return ofTable;
         }
         EntityActor<Command> actor = active.passiveActor(id);
         try {
             ReplicatedBehavior<Command, ?, ?> behavior = active.newBehavior(actor);
             hasOtherBehaviors = !isPlain(behavior.getClass())
                     || actor.isExposed()
-                    || !((RecordBehavior<?>) behavior).persistenceId().id().equals(key.persistenceIdOf(id));
+                    || !isDefault(((RecordBehavior<?>) behavior).persistenceId().id(), id);
+            ofTable = behavior instanceof StateClassProvider ? behavior : null;
             return hasOtherBehaviors ? null : behavior;
         } catch (Throwable e) {
             ApplicationExceptionPolicy.contain(e); // The activation fails for the same reason, and reports it.
             return null;
         }
+    }
+
+    /** Compares with {@link EntityTypeKey#persistenceIdOf}, without creating that. A type's name has no separator. */
+    private boolean isDefault(String persistenceId, String id) {
+        int separatorAt = key.name().length();
+        return persistenceId.length() == separatorAt + 1 + id.length()
+                && persistenceId.charAt(separatorAt) == '|'
+                && persistenceId.startsWith(key.name())
+                && persistenceId.endsWith(id);
     }
 
     /** Returns the effect of a command, which has at most one event and one reply; null if it needs an activation. */

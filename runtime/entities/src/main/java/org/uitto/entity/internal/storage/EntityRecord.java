@@ -71,9 +71,21 @@ public class EntityRecord {
 
     /** Returns a record with the same state, in the same form, and the given timer deadlines. */
     public final EntityRecord withTimes(long[] times) {
+        compact();
         EntityRecord copy = of(form, times, sequenceNr);
         copy.viewRows = viewRows;
         return copy;
+    }
+
+    /** Releases the array that a packed record shares with its neighbors. Call it before keeping the record for long. */
+    @SuppressWarnings("ReferenceEquality")
+    public final void compact() {
+        if (form instanceof RestingValue serialized) {
+            RestingValue own = serialized.compact();
+            if (own != serialized) {
+                form = own;
+            }
+        }
     }
 
     /** Sets its rows while the state is at hand, which saves deserializing it. */

@@ -7,9 +7,12 @@ import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.serializers.ImmutableSerializer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
+import org.uitto.entity.records.RecordBehavior.Changed;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.kryo.RestingValue;
+import org.uitto.kryo.ValueCapture;
 import org.uitto.replicated.internal.codec.NumberedEvent;
 
 /**
@@ -17,6 +20,9 @@ import org.uitto.replicated.internal.codec.NumberedEvent;
  * tags (varint), the tags, the manifest and the persistence id (strings); then the event with its class.
  */
 public final class NumberedEventSerializer extends ImmutableSerializer<NumberedEvent> {
+    /** The objects around the value in the event of a record: a {@link Changed} and its {@code Optional}. */
+    public static final int VALUE_DEPTH = 2;
+
     private final KryoLimits limits;
 
     public NumberedEventSerializer(KryoLimits limits) {
@@ -28,7 +34,8 @@ public final class NumberedEventSerializer extends ImmutableSerializer<NumberedE
         writeMetadata(output, numbered, limits);
         RestingValue bytes = numbered.bytes();
         if (bytes == null) {
-            RestingValue.write(kryo, output, numbered.event());
+            RestingValue value = numbered.value();
+            RestingValue.write(kryo, output, value == null ? numbered.event() : new Changed<>(Optional.of(value)));
         } else {
             bytes.write(kryo, output);
         }
@@ -38,7 +45,10 @@ public final class NumberedEventSerializer extends ImmutableSerializer<NumberedE
     public NumberedEvent read(Kryo kryo, Input input, Class<? extends NumberedEvent> type) {
         kryo.setMaxDepth(limits.maxDepth() + kryo.getDepth()); // As when it was written.
         try {
-            return read(input, () -> kryo.readClassAndObject(input));
+            ValueCapture.begin(kryo, Changed.class, VALUE_DEPTH);
+            NumberedEvent event = read(input, () -> kryo.readClassAndObject(input));
+            RestingValue value = ValueCapture.end(kryo, input);
+            return value == null ? event : event.withValue(value);
         } finally {
             kryo.setMaxDepth(limits.maxDepth());
         }

@@ -6,6 +6,9 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+import org.uitto.kryo.ClassShapes;
+import org.uitto.kryo.RestingValue;
 
 /**
  * Operations on a few small passivated entities that are packed, unordered, into one immutable byte array. This format
@@ -40,18 +43,28 @@ final class PassivatedEntityPacker {
         return true;
     }
 
-    /** Allocates an array for one entity. The caller writes the state at {@link #stateAt}. */
-    static byte[] of(String id, int schemaNumber, int stateBytes, long sequenceNr) {
-        byte[] packed = new byte[HEADER_BYTES + id.length() + stateBytes];
-        packed[0] = (byte) id.length();
-        packed[1] = (byte) schemaNumber;
-        packed[2] = (byte) (stateBytes >>> Byte.SIZE);
-        packed[3] = (byte) stateBytes;
-        INTS.set(packed, SEQUENCE_NR_AT, Math.toIntExact(sequenceNr));
-        for (int i = 0; i < id.length(); i++) {
-            packed[HEADER_BYTES + i] = (byte) id.charAt(i);
+    /** An entity to pack. */
+    record Entity(String id, int schemaNumber, long sequenceNr, RestingValue state) {
+        int lengthBytes() {
+            return HEADER_BYTES + id.length() + state.lengthBytes();
         }
-        return packed;
+
+        void copyTo(byte[] packed, int offset) {
+            packed[offset] = (byte) id.length();
+            packed[offset + 1] = (byte) schemaNumber;
+            packed[offset + 2] = (byte) (state.lengthBytes() >>> Byte.SIZE);
+            packed[offset + 3] = (byte) state.lengthBytes();
+            INTS.set(packed, offset + SEQUENCE_NR_AT, Math.toIntExact(sequenceNr));
+            for (int i = 0; i < id.length(); i++) {
+                packed[offset + HEADER_BYTES + i] = (byte) id.charAt(i);
+            }
+            state.copyTo(packed, stateAt(packed, offset));
+        }
+    }
+
+    /** Returns the state at {@code offset}, which shares the array. */
+    static RestingValue state(byte[] packed, int offset, ClassShapes schemas) {
+        return RestingValue.sliceOf(packed, stateAt(packed, offset), next(packed, offset), schemas);
     }
 
     static String id(byte[] packed, int offset) {
@@ -66,7 +79,7 @@ final class PassivatedEntityPacker {
         return (int) INTS.get(packed, offset + SEQUENCE_NR_AT);
     }
 
-    static int stateAt(byte[] packed, int offset) {
+    private static int stateAt(byte[] packed, int offset) {
         return offset + HEADER_BYTES + (packed[offset] & MAX_BYTE);
     }
 
@@ -98,21 +111,28 @@ final class PassivatedEntityPacker {
         return true;
     }
 
-    /** Returns an array with only the entity at {@code offset}. */
-    static byte[] only(byte[] packed, int offset) {
-        return Arrays.copyOfRange(packed, offset, next(packed, offset));
+    /** Returns the entity at {@code offset}, for another array with the same schema numbers. */
+    static Entity entity(byte[] packed, int offset) {
+        return new Entity(
+                id(packed, offset),
+                schemaNumber(packed, offset),
+                sequenceNr(packed, offset),
+                state(packed, offset, ClassShapes.NONE));
     }
 
     /**
-     * Returns a copy in which the entities of {@code other} replace the one at {@code offset}, or are appended if that
-     * is negative.
+     * Returns a copy in which {@code entity} replaces the one at {@code offset}, or is appended if that is negative.
+     * Null removes it.
      */
-    static byte[] with(byte[] packed, int offset, byte[] other) {
+    static byte[] with(byte[] packed, int offset, @Nullable Entity entity) {
         int from = offset < 0 ? packed.length : offset;
         int to = offset < 0 ? packed.length : next(packed, offset);
-        byte[] changed = Arrays.copyOf(packed, packed.length - (to - from) + other.length);
-        System.arraycopy(other, 0, changed, from, other.length);
-        System.arraycopy(packed, to, changed, from + other.length, packed.length - to);
+        int lengthBytes = entity == null ? 0 : entity.lengthBytes();
+        byte[] changed = Arrays.copyOf(packed, packed.length - (to - from) + lengthBytes);
+        System.arraycopy(packed, to, changed, from + lengthBytes, packed.length - to);
+        if (entity != null) {
+            entity.copyTo(changed, from);
+        }
         return changed;
     }
 }

@@ -58,7 +58,7 @@ final class SliceEntityRecords implements PersistentEntityIdMap<EntityRecord> {
         return size;
     }
 
-    /** Creates a new record on each call for a packed entity; see {@link EntityRecord#isSameAs}. */
+    /** Creates a new record on each call for a packed entity; see {@link EntityRecord#isSameAs} and {@link EntityRecord#compact}. */
     @Override
     public @Nullable EntityRecord find(String id) {
         byte[] leaf = leafFor(id);
@@ -69,11 +69,7 @@ final class SliceEntityRecords implements PersistentEntityIdMap<EntityRecord> {
     private EntityRecord recordAt(byte[] leaf, int offset) {
         ClassShapes stateSchemas = schemas.get(PassivatedEntityPacker.schemaNumber(leaf, offset));
         return new EntityRecord(
-                RestingValue.copyOf(
-                        leaf,
-                        PassivatedEntityPacker.stateAt(leaf, offset),
-                        PassivatedEntityPacker.next(leaf, offset),
-                        stateSchemas),
+                PassivatedEntityPacker.state(leaf, offset, stateSchemas),
                 PassivatedEntityPacker.sequenceNr(leaf, offset));
     }
 
@@ -102,11 +98,10 @@ final class SliceEntityRecords implements PersistentEntityIdMap<EntityRecord> {
                 || schemaNumber > PassivatedEntityPacker.MAX_BYTE
                 || record.sequenceNr() > Integer.MAX_VALUE
                 || !PassivatedEntityPacker.canPack(id)) {
-            Object rest = wasPacked ? with(root, FIRST_SHIFT, id, PassivatedEntityPacker.EMPTY) : root;
+            Object rest = wasPacked ? with(root, FIRST_SHIFT, id, null) : root;
             return new SliceEntityRecords(rest, schemas, unpacked.with(id, record, !wasUnpacked), newSize);
         }
-        byte[] entity = PassivatedEntityPacker.of(id, schemaNumber, state.lengthBytes(), record.sequenceNr());
-        state.copyTo(entity, PassivatedEntityPacker.stateAt(entity, 0));
+        var entity = new PassivatedEntityPacker.Entity(id, schemaNumber, record.sequenceNr(), state);
         return new SliceEntityRecords(
                 with(root, FIRST_SHIFT, id, entity),
                 schemaNumber < schemas.size() ? schemas : schemasWith(state.shapes()),
@@ -132,17 +127,17 @@ final class SliceEntityRecords implements PersistentEntityIdMap<EntityRecord> {
             return EMPTY;
         }
         return isPacked(id)
-                ? new SliceEntityRecords(
-                        with(root, FIRST_SHIFT, id, PassivatedEntityPacker.EMPTY), schemas, unpacked, size - 1)
+                ? new SliceEntityRecords(with(root, FIRST_SHIFT, id, null), schemas, unpacked, size - 1)
                 : new SliceEntityRecords(root, schemas, unpacked.without(id), size - 1);
     }
 
     /**
      * Returns the replacement for {@code node}; null if it becomes empty.
      *
-     * @param entity the packed entity with this id, or an empty array to remove it
+     * @param entity the entity with this id, or null to remove it
      */
-    private static @Nullable Object with(@Nullable Object node, int shift, String id, byte[] entity) {
+    private static @Nullable Object with(
+            @Nullable Object node, int shift, String id, PassivatedEntityPacker.@Nullable Entity entity) {
         if (node instanceof Object[] old) {
             Object[] branch = Arrays.copyOf(old, BRANCHES);
             int number = branch(hash(id), shift);
@@ -156,8 +151,8 @@ final class SliceEntityRecords implements PersistentEntityIdMap<EntityRecord> {
         }
         Object split = new Object[BRANCHES];
         for (int offset = 0; offset < leaf.length; offset = PassivatedEntityPacker.next(leaf, offset)) {
-            split = with(
-                    split, shift, PassivatedEntityPacker.id(leaf, offset), PassivatedEntityPacker.only(leaf, offset));
+            PassivatedEntityPacker.Entity moved = PassivatedEntityPacker.entity(leaf, offset);
+            split = with(split, shift, moved.id(), moved);
         }
         return split;
     }

@@ -16,18 +16,11 @@ public final class Immutability {
     /** The widest node in which a part is also looked for at other positions. */
     private static final int MAX_NODE_WIDTH = 64;
 
-    private static final ClassValue<Boolean> IS_ALWAYS_IMMUTABLE = new ClassValue<>() {
-        @Override
-        protected Boolean computeValue(Class<?> type) {
-            return DeclaredType.of(type).isImmutable();
-        }
-    };
-
     private Immutability() {}
 
     /** Returns true if the class of {@code value} proves it deeply immutable, so that it need not be inspected. */
     public static boolean followsFromClass(Object value) {
-        return IS_ALWAYS_IMMUTABLE.get(value.getClass());
+        return ClassModel.of(value.getClass()).isAlwaysImmutable();
     }
 
     /** Returns true if {@code value} is certainly deeply immutable. */

@@ -37,9 +37,10 @@ public final class PortableResult {
 
     private Object replace(Object original, int depth) {
         Class<?> type = original.getClass();
-        ClassModel.Kind kind = ClassModel.of(type).kind();
+        ClassModel model = ClassModel.of(type);
+        ClassModel.Kind kind = model.kind();
         isTooDeep |= depth > MAX_DEPTH;
-        if (kind == ClassModel.Kind.VALUE || kind == ClassModel.Kind.FLAT || isTooDeep) {
+        if (kind == ClassModel.Kind.VALUE || kind == ClassModel.Kind.FLAT || model.isAlwaysImmutable() || isTooDeep) {
             return original;
         }
         return replaceParts(

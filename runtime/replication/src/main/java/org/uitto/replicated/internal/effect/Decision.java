@@ -40,6 +40,12 @@ public record Decision<Event, State>(
         return new Decision<>(List.of(), state, List.of(), steps, false, EXEMPT, null, Long.MAX_VALUE, false);
     }
 
+    /** Returns the decision of a handler that has taken its command. */
+    public static <Event, State> Decision<Event, State> ofConsumed(
+            List<Event> events, State state, List<Step> steps, boolean endsLife) {
+        return new Decision<>(events, state, List.of(), steps, true, EXEMPT, null, Long.MAX_VALUE, endsLife);
+    }
+
     public static <Event, State> Decision<Event, State> none(State state) {
         return of(state, List.of());
     }

@@ -51,6 +51,11 @@ public interface EntityAddressing {
                 : new Subject("", 0, event, true, Impact.NONE, null);
     }
 
+    /** Like {@link #subjectOf}, but its id does not name the part of a shared log, which is cheaper. */
+    default Subject subjectInPart(Object event) {
+        return subjectOf(event);
+    }
+
     /** Classifies the content of a {@link Subject}. */
     default MoveRole moveRoleOf(Object content) {
         return MoveRole.NONE;

@@ -91,7 +91,7 @@ public final class SharedAddressing implements EntityAddressing {
     }
 
     @Override
-    public Subject subjectOf(Object event) {
+    public Subject subjectInPart(Object event) {
         if (event instanceof LogCommand.PartRetired retired) {
             return new Subject(retired.erasureId(), 0, event, false, Impact.ERASES, null);
         } else if (event instanceof LogCommand.RepeatPurge) {
@@ -101,8 +101,13 @@ public final class SharedAddressing implements EntityAddressing {
         if (!(event instanceof InPart inPart) || value == null || value == Blank.INSTANCE) {
             return new Subject("", 0, event, false, Impact.NONE, null);
         }
-        Subject own = of(inPart.part()).subjectOf(value);
-        return own.entityId().isEmpty()
+        return of(inPart.part()).subjectOf(value);
+    }
+
+    @Override
+    public Subject subjectOf(Object event) {
+        Subject own = subjectInPart(event);
+        return !(event instanceof InPart inPart) || own.entityId().isEmpty()
                 ? own
                 : new Subject(
                         InPart.keyOf(inPart.part(), own.entityId()),

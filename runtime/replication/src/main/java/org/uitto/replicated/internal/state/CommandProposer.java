@@ -466,7 +466,7 @@ final class CommandProposer<Command, Event, State> {
         }
         fences.onProposed(queued, decision);
         for (Event event : events) {
-            if (entities.subjectOf(event).impact() != EntityAddressing.Impact.NONE) {
+            if (entities.subjectInPart(event).impact() != EntityAddressing.Impact.NONE) {
                 deduplicator.onErasure();
             }
         }

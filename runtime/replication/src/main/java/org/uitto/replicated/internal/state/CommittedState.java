@@ -405,13 +405,15 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
     }
 
     private void recordImpact(Event event) throws CodecException {
-        EntityAddressing.Subject subject = entities.subjectOf(event);
+        EntityAddressing.Subject subject = entities.subjectInPart(event);
         recordForReaders(event instanceof InPart inPart ? inPart.part() : null, subject.content());
         lastChangedSlice = subject.isOfApplication() ? subject.slice() : lastChangedSlice;
         if (subject.impact() == EntityAddressing.Impact.DROPS_COPIES) {
             releaseIndex = index;
         }
-        Erasures next = erasures.after(subject, index);
+        Erasures next = subject.impact() == EntityAddressing.Impact.NONE
+                ? erasures
+                : erasures.after(entities.subjectOf(event), index);
         if (!next.equals(erasures)) {
             erasures = next;
             sessions.excludeRepliesFromSnapshots();

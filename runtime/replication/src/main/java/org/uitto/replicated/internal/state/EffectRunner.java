@@ -217,7 +217,7 @@ final class EffectRunner<Event, State> {
     /** Returns whether the events may put the command's ask into the state, where the side effects of later commands can reach it. */
     private boolean mayStoreAsk(HandledCommand<Event, State> handled) {
         for (Event event : handled.decision.events()) {
-            if (HeldReplies.declaresRef(entities.subjectOf(event).content())) {
+            if (HeldReplies.declaresRef(entities.subjectInPart(event).content())) {
                 return handled.origin.header().acknowledges()
                         && handled.origin.replyTo().filter(ReplyTargets::isAsk).isPresent();
             }

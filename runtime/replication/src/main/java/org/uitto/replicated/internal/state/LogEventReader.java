@@ -223,6 +223,11 @@ final class LogEventReader<Event, State> {
             }
 
             @Override
+            public boolean keepsBytes() {
+                return true;
+            }
+
+            @Override
             public void onOtherVersion(String className, boolean isNewer) {
                 otherVersions.accept(className, isNewer);
             }

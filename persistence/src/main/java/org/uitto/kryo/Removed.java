@@ -11,7 +11,13 @@ import java.lang.annotation.Target;
  * must not be reused.
  *
  * <p>A class may also list a field that it still has. It then reads the default value in the data of a release
- * without that field, instead of refusing them.
+ * without that field, instead of refusing them. The classes in a removed field need not exist anymore, unless they
+ * have a hand-written serializer.
+ *
+ * <p>With Jackson, annotate the class of the value itself. A declaration has no effect in a class that nodes cannot find, on a superclass
+ * without {@code @JsonTypeInfo}, or in {@code @JsonIgnoreProperties} on a property or a builder. Neither has an alias in a
+ * {@code @JsonUnwrapped} value with a prefix. Subtypes that Jackson finds by deduction or a custom resolver are recorded by their class names, so
+ * renaming or deleting one needs a {@code JacksonMigration}. So does the removal of {@code @JsonTypeInfo}.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)

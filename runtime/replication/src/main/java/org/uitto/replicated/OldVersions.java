@@ -5,7 +5,9 @@ import java.util.List;
 
 /**
  * The application's classes of which a replica stores data in another version than that of its node. A later release must still be able to
- * read those versions; see {@code docs/reference/class-changes.md}.
+ * read those versions; see {@code docs/reference/class-changes.md}. After a rollback, that is the version of the newer release. Without
+ * {@code @SchemaVersion}, a value is old if its stored fields differ, or its constructor changes it. {@code status --json} has this as {@code
+ * old_versions} and {@code old_versions_checked}.
  *
  * @param isComplete whether all stored data has been checked. It is false while a check is running, while entities have failed, while a type of a shared log is starting or has failed, and for a node
  *     before Uitto 0.5. The data of a {@linkplain PartStatus.State#SUSPENDED suspended} type is not checked

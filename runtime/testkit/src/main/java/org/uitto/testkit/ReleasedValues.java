@@ -37,6 +37,27 @@ import org.uitto.text.internal.Utf8Text;
  * <p>A schema or {@linkplain #value value} that is not in the file yet is added, and the check fails once: commit
  * the file, and never change its lines. Instances are immutable; each method returns a new one. Serialization is
  * configured by {@code application.conf} on the class path.
+ *
+ * <p>For {@link #classesOf}, the check fails for:
+ *
+ * <ul>
+ *   <li>with Kryo, a class, constant or type that may not fit a stored value, a field that is missing without {@code @Removed}, keys of a map
+ *       that may become equal, and a changed constant default. Only this check finds a change from one interface or wildcard of a
+ *       collection's elements to another;
+ *   <li>with Jackson, a missing class, binding, property, enum constant or subtype; another type, unless it is a wider number, a wrapper, an
+ *       {@code Optional} of the old one, or a class with compatible properties; a name that is also the alias of a renamed property or
+ *       constant; and a new required property. A higher {@code currentVersion} of its {@code JacksonMigration} permits these;
+ *   <li>with both, a lower version, a migration that may have been skipped, and a Java record whose constructor rejects the default of an
+ *       added field, as {@code List.copyOf} does. If it rejects the made-up values of its other fields, pass a valid {@link #value}.
+ * </ul>
+ *
+ * <p>It follows the subtypes on the test's class path, but not a field of type {@code Object}, so pass its classes too. With Jackson, it
+ * follows the declared types, their type arguments, {@code @JsonDeserialize} and the subtypes of {@code @JsonTypeInfo}, up to 20,000
+ * objects, 100 levels, and five pairs of angle brackets in a polymorphic type. Add a {@link #value} for any other class, and for custom
+ * deserializers, creators and formats. When its class changes, update the expected value, and add one with a new name.
+ *
+ * <p>Classes that you revert after a rollback fail the check until you list the newer fields in {@code @Removed}, or delete their line
+ * because no data has them.
  */
 public final class ReleasedValues {
     private static final String COMMENT = "#";

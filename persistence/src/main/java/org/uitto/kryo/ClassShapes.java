@@ -30,6 +30,7 @@ public final class ClassShapes {
     private static final byte VERSION = 1;
 
     private final ClassSchema[] byId;
+    private final List<ClassSchema> ofKryo;
     private final byte[] bytes;
     private volatile @Nullable Union latestUnion;
     /** Caches the last argument for which {@link #holds(ClassShapes)} was true. Data races on it are harmless. */
@@ -41,6 +42,7 @@ public final class ClassShapes {
     private ClassShapes(List<ClassSchema> schemas) {
         this.byId = schemas.toArray(ClassSchema[]::new);
         Arrays.sort(byId, Comparator.comparingInt(ClassSchema::id));
+        this.ofKryo = Arrays.stream(byId).filter(schema -> !schema.isSignature()).toList();
         this.bytes = encoded();
     }
 
@@ -64,9 +66,14 @@ public final class ClassShapes {
         return of(Arrays.stream(byId).map(change).toList());
     }
 
-    /** Returns the schemas in the order of the class ids. */
+    /** Returns the schemas of Kryo's classes, in the order of their ids. */
     public List<ClassSchema> all() {
-        return List.of(byId);
+        return ofKryo;
+    }
+
+    /** Returns only the {@linkplain ClassSchema#signature signatures}. */
+    ClassShapes signatures() {
+        return of(Arrays.asList(byId).subList(0, byId.length - ofKryo.size()));
     }
 
     /** Throws if a value with these schemas needs a migration that the classes of this node no longer have. */

@@ -16,6 +16,7 @@ import org.uitto.kryo.internal.io.CollectionSizeCodec;
 import org.uitto.kryo.internal.jackson.JacksonMapper;
 import org.uitto.kryo.internal.jackson.JacksonProperties;
 import org.uitto.kryo.internal.release.ReadMode;
+import org.uitto.kryo.internal.schema.ClassSchema;
 
 /**
  * Embeds a value that another Pekko serializer writes; see {@link SerializerBindings}. Layout: the id of that serializer (varint), the
@@ -24,7 +25,7 @@ import org.uitto.kryo.internal.release.ReadMode;
  */
 final class DelegatingSerializer extends ImmutableSerializer<Object> {
     /** The class id of all such values. */
-    static final int ID = 99;
+    static final int ID = ClassSchema.DELEGATED_ID;
 
     /** Shorter values hardly gain from compression, so their headers are not read. */
     private static final int MIN_COMPRESSED_BYTES = 256;
@@ -51,6 +52,7 @@ final class DelegatingSerializer extends ImmutableSerializer<Object> {
         if (CanonicalForm.isActive()) {
             output.writeLong(bindings.checksum(deserialize(bindings, serializer.identifier(), manifest, bytes)));
         } else {
+            ((UittoKryo) kryo).collector().collect(bindings.schemasOf(value));
             output.writeVarInt(serializer.identifier(), true);
             output.writeString(manifest);
             output.writeVarInt(bytes.length, true);
@@ -65,10 +67,12 @@ final class DelegatingSerializer extends ImmutableSerializer<Object> {
         byte[] bytes = input.readBytes(CollectionSizeCodec.readWithin(input, 1));
         SerializerBindings bindings = KryoCodec.of(kryo).bindings();
         Object value = deserialize(bindings, serializerId, manifest, bytes);
-        ReadMode mode = ((UittoKryo) kryo).readContext().mode();
+        ReadContext context = ((UittoKryo) kryo).readContext();
+        ReadMode mode = context.mode();
         try {
             if (mode != null) {
-                bindings.checkRead(value, serializerId, manifest, bytes, mode);
+                ClassShapes writtenAs = Objects.requireNonNullElse(context.schemas(), ClassShapes.NONE);
+                bindings.checkRead(value, serializerId, manifest, bytes, writtenAs, mode);
             }
         } catch (UnreadableBytesException e) {
             throw new KryoException(e.getMessage());

@@ -70,7 +70,7 @@ public final class KryoCodec implements Extension {
         ConstantDefaults defaults = new ConstantDefaults(() ->
                 new UittoKryo(new SchemaRegistry(table, _ -> {}, _ -> List.of()), limits, classLoader).ownedBy(this));
         this.schemas = new SchemaRegistry(table, type -> declareSchema(type, classLoader), defaults::markersOf);
-        this.bindings = new SerializerBindings(system, table, schemas.versions());
+        this.bindings = new SerializerBindings(system, schemas);
         this.hints = new RegistrationHints(table, names, type -> hasDefaultSerializer(type, classLoader));
         this.failures = new KryoFailures(limits, hints, table);
         this.reader = new KryoReader(this, failures);

@@ -229,7 +229,7 @@ final class SchemaRegistry implements ClassVersions.LocalClasses {
         return earlier == null ? canonical : earlier;
     }
 
-    private ClassSchema intern(ClassSchema schema) {
+    ClassSchema intern(ClassSchema schema) {
         ClassSchema earlier = internedClasses.putIfAbsent(schema, schema);
         return earlier == null ? schema : earlier;
     }

@@ -3,17 +3,13 @@ package org.uitto.kryo;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigRenderOptions;
 import java.io.NotSerializableException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -29,16 +25,13 @@ import org.uitto.kryo.internal.RoundTripComparisonRules;
 import org.uitto.kryo.internal.StructuralChecksum;
 import org.uitto.kryo.internal.jackson.JacksonCache;
 import org.uitto.kryo.internal.jackson.JacksonMapper;
-import org.uitto.kryo.internal.jackson.JacksonMessageCheck;
 import org.uitto.kryo.internal.jackson.JacksonMigrations;
 import org.uitto.kryo.internal.jackson.JacksonMigrations.Format;
 import org.uitto.kryo.internal.jackson.JacksonProperties;
 import org.uitto.kryo.internal.jackson.JacksonVersionCheck;
 import org.uitto.kryo.internal.jackson.WrappedValue;
-import org.uitto.kryo.internal.release.ClassVersions;
 import org.uitto.kryo.internal.release.Omission;
 import org.uitto.kryo.internal.release.ReadMode;
-import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.kryo.internal.schema.RegisteredType;
 import org.uitto.kryo.internal.schema.RegistrationTable;
 import scala.jdk.javaapi.CollectionConverters;
@@ -52,7 +45,6 @@ import scala.jdk.javaapi.CollectionConverters;
 public final class SerializerBindings {
     private final ExtendedActorSystem system;
     private final RegistrationTable table;
-    private final ClassVersions versions;
     private final boolean prefersBindings;
     private final Set<String> unchecked;
     private final Map<Class<?>, Optional<Serializer>> delegates = new ConcurrentHashMap<>();
@@ -61,7 +53,7 @@ public final class SerializerBindings {
     private final JacksonCache jackson = new JacksonCache();
     private final JacksonMigrations migrations;
     private final JacksonVersionCheck versionCheck;
-    private final JacksonMessageCheck messageCheck;
+    private final DelegatedValueCheck readCheck;
 
     /** The settings in {@link #describeSetup}, rendered on first use. */
     private volatile @Nullable String settings;
@@ -69,14 +61,12 @@ public final class SerializerBindings {
     /** Looked up on first use, because Pekko creates this object while it initializes the extension. */
     private volatile @Nullable Serialization serialization;
 
-    SerializerBindings(ExtendedActorSystem system, RegistrationTable table, ClassVersions versions) {
-        this.versions = versions;
+    SerializerBindings(ExtendedActorSystem system, SchemaRegistry registry) {
         this.system = system;
-        this.table = table;
-
-        this.versionCheck = new JacksonVersionCheck(versions);
-        this.messageCheck = new JacksonMessageCheck(system);
-        this.migrations = new JacksonMigrations(system, versions, versionCheck);
+        this.table = registry.table();
+        this.versionCheck = new JacksonVersionCheck(registry.versions());
+        this.migrations = new JacksonMigrations(system, registry.versions(), versionCheck);
+        this.readCheck = new DelegatedValueCheck(system, this, registry);
         this.prefersBindings = system.settings().config().getBoolean("uitto.kryo.prefer-bindings");
         this.unchecked = Set.copyOf(system.settings().config().getStringList(RoundTripComparisonRules.SETTING));
     }
@@ -172,104 +162,32 @@ public final class SerializerBindings {
                 "The serializer's fromBinary returned null");
     }
 
+    /** Returns the schemas that must accompany the result of {@link #toBinary}; none unless Jackson writes the value, or the content of a wrapper. */
+    public ClassShapes schemasOf(Object value) {
+        Object content = WrappedValue.contentOf(value);
+        return content == null ? readCheck.schemasOf(value.getClass()) : schemasOf(content);
+    }
+
     /**
      * Checks a result of {@link #fromBinary}, or the content of a wrapper, for data of another release.
      *
-     *  @throws UnreadableBytesException if the class may have misread the bytes
+     * @param writtenAs the {@linkplain #schemasOf schemas} of the writer; none if they are unknown
+     * @throws UnreadableBytesException if the class may have misread the bytes
      */
-    public void checkRead(Object value, int serializerId, String manifest, byte[] bytes, ReadMode mode)
+    public void checkRead(
+            Object value, int serializerId, String manifest, byte[] bytes, ClassShapes writtenAs, ReadMode mode)
             throws UnreadableBytesException {
         Serializer serializer = serialization().serializerByIdentity().apply(serializerId);
         WrappedValue content = WrappedValue.in(value, serializer, bytes);
-        if (content != null) {
-            checkRead(content.value(), content.serializerId(), content.manifest(), content.bytes(), mode);
-            return;
-        }
-        boolean isMessage = mode.equals(ReadMode.MESSAGE);
-        VersionListener listener = mode instanceof VersionListener found ? found : null;
-        // Without a record, the application may have deleted the migration under Uitto 0.5, and its data must still
-        // open.
-        if (migrations.lacksMigration(
-                        new Format(serializer, manifest), value.getClass().getName())
-                && (isMessage || (listener != null && versionCheck.isRecorded(value.getClass(), manifest)))) {
-            throw new UnreadableBytesException(
-                    "This release has no JacksonMigration for \"" + manifest
-                            + "\", and would read it as version 1. Deploy one whose migration has that currentVersion or supportedForwardVersion; see docs/reference/class-changes.md",
-                    null);
-        }
-        compareVersion(value, serializerId, manifest, bytes, listener);
-        if (JacksonMapper.isUsedBy(serializer) && (isMessage || (listener != null && delegateFor(value) != null))) {
-            Optional<UnaryOperator<Object>> transform = manifest.equals(manifestOf(serializer, value))
-                    ? Optional.of(UnaryOperator.identity())
-                            .filter(_ -> isMessage || versionCheck.isOpaque(serializer, value))
-                    : migrations.transformOf(new Format(serializer, manifest), value.getClass());
-            Optional<String> refusal = transform.flatMap(each -> messageCheck.check(value, serializer, bytes, each));
-            if (refusal.isPresent()) {
-                throw new UnreadableBytesException(refusal.get(), null);
-            }
+        if (content == null) {
+            readCheck.check(value, new Format(serializer, manifest), bytes, writtenAs, mode);
+        } else {
+            checkRead(content.value(), content.serializerId(), content.manifest(), content.bytes(), writtenAs, mode);
         }
     }
 
-    /**
-     * Compares the version of {@code value}, a result of {@link #fromBinary}, with the one that this node writes.
-     *
-     * @param listener is notified if this node would write it with another serializer or manifest
-     * @throws UnreadableBytesException if the class misreads such bytes, or lacks the migration that an earlier release had for them
-     */
-    public void compareVersion(
-            Object value, int serializerId, String manifest, byte[] bytes, @Nullable VersionListener listener)
-            throws UnreadableBytesException {
-        if (listener == null && !versions.wasMigrated(manifest)) {
-            return;
-        }
-        Serializer serializer = delegateFor(value);
-        if (serializer == null) {
-            return;
-        }
-        Format stored = new Format(serialization().serializerByIdentity().apply(serializerId), manifest);
-        Function<Object, byte[]> writer = written -> toBinary(serializer, written);
-        Optional<String> refusal = listener == null
-                ? Optional.empty()
-                : versionCheck.check(value, bytes, stored, serializer, writer, listener);
-        if (refusal.isPresent()) {
-            throw new UnreadableBytesException(refusal.get(), null);
-        }
-        Format own = new Format(serializer, manifestOf(serializer, value));
-        if (listener != null
-                && JacksonMapper.isUsedBy(stored.serializer())
-                && (listener.comparesValues()
-                        || !own.equals(stored)
-                        || versions.repeatedReads().hasDiffered(subjectOf(manifest)))
-                && !Arrays.equals(bytes, writer.apply(value))) {
-            requireRepeatable(manifest, () -> fromBinary(serializerId, manifest, bytes));
-        }
-        Optional<String> unmigrated = migrations.compare(value, bytes, stored, own, writer, listener);
-        if (unmigrated.isPresent()) {
-            throw new UnreadableBytesException(
-                    "An earlier release has migrated \"" + manifest + "\", but this one would not migrate its property "
-                            + unmigrated.get()
-                            + ". Restore its JacksonMigration in pekko.serialization.jackson.migrations; see docs/reference/class-changes.md",
-                    null);
-        }
-    }
-
-    /** Refuses stored Jackson data, which its class changes, if that has another result each time. */
-    void requireRepeatable(String manifest, Callable<Object> read) throws UnreadableBytesException {
-        Optional<String> refusal = versions.repeatedReads().refusal(subjectOf(manifest), read, this::isSame);
-        if (refusal.isPresent()) {
-            throw new UnreadableBytesException(refusal.get(), null);
-        }
-    }
-
-    private static String subjectOf(String manifest) {
-        return "a property of \"" + manifest + "\"";
-    }
-
-    private boolean isSame(Object first, Object second) {
-        Serializer serializer = Objects.requireNonNull(delegateFor(first));
-        return isUnchecked(first.getClass().getName())
-                || checksum(first) == checksum(second)
-                || Arrays.equals(toBinary(serializer, first), toBinary(serializer, second));
+    DelegatedValueCheck readCheck() {
+        return readCheck;
     }
 
     JacksonVersionCheck versionCheck() {

@@ -6,6 +6,7 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -67,17 +68,17 @@ public final class StoredValue {
      */
     public static Object readOrRetain(Kryo kryo, Input input) {
         UittoKryo own = (UittoKryo) kryo;
-        ClassShapes writtenAs = own.readContext().isChecked() && peekClassId(input) == DelegatingSerializer.ID
-                ? ClassShapes.NONE
-                : own.readContext().schemas();
-        if (writtenAs == null || !own.readContext().isChecked()) {
+        ClassShapes schemas = own.readContext().schemas();
+        boolean isDelegated = own.readContext().isChecked() && peekClassId(input) == DelegatingSerializer.ID;
+        if (!isDelegated && (schemas == null || !own.readContext().isChecked())) {
             return RestingValue.read(kryo, input);
         }
+        ClassShapes writtenAs = Objects.requireNonNullElse(schemas, ClassShapes.NONE);
         GuardedInput guarded = (GuardedInput) input;
         guarded.startCapture();
         try {
             RestingValue value = RestingValue.read(kryo, input);
-            if (writtenAs.isEmpty()) {
+            if (isDelegated) {
                 new StoredValue(guarded.captured(), writtenAs).reportHiddenChange(of(value), own);
             } else if (mayModifyArguments(value.shapes(), own.schemas()) && writtenAs.holds(value.shapes())) {
                 new StoredValue(guarded.captured(), writtenAs).reportOtherContent(of(value), own);
@@ -87,7 +88,7 @@ public final class StoredValue {
             ApplicationExceptionPolicy.contain(e);
             guarded.rewindCapture();
             own.skipper().skipObject(kryo, input);
-            return new StoredValue(guarded.captured(), writtenAs);
+            return new StoredValue(guarded.captured(), isDelegated ? writtenAs.signatures() : writtenAs);
         } finally {
             guarded.stopCapture();
         }
@@ -200,7 +201,7 @@ public final class StoredValue {
     private void requireRepeatable(StoredValue current, KryoCodec codec) throws UnreadableBytesException {
         if (!equals(current)
                 && DelegatingSerializer.propertiesOf(bytes, codec.bindings()).isPresent()) {
-            codec.bindings().requireRepeatable(className(codec), () -> value(codec, ReadMode.PLAIN));
+            codec.bindings().readCheck().requireRepeatable(className(codec), () -> value(codec, ReadMode.PLAIN));
         }
     }
 

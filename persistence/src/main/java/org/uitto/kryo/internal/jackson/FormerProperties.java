@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.uitto.kryo.internal.jackson.JacksonStructure.Declared;
@@ -32,78 +33,132 @@ final class FormerProperties {
         this.root = structure.declared(type);
     }
 
+    /** An object in a tree, and the class that reads it. */
+    static final class Instance {
+        private final Map<Object, @Nullable Object> properties;
+        private final Declared type;
+        private final Declarations declared;
+        private final UnaryOperator<String> storedName;
+
+        @SuppressWarnings("unchecked") // As readTree creates it.
+        private Instance(Map<?, ?> node, Declared type, Declarations declared, UnaryOperator<String> storedName) {
+            this.properties = (Map<Object, @Nullable Object>) node;
+            this.type = type;
+            this.declared = declared;
+            this.storedName = storedName;
+        }
+
+        Map<Object, @Nullable Object> properties() {
+            return properties;
+        }
+
+        Class<?> type() {
+            return type.raw();
+        }
+
+        /** Adds the prefix and suffix of an unwrapped value to the name of a property. */
+        String storedName(String name) {
+            return storedName.apply(name);
+        }
+
+        /** Returns whether the class reads a name, or lists it as removed. */
+        boolean declares(String name) {
+            return declared.parts.containsKey(name) || declared.removed.contains(name);
+        }
+
+        /** Returns whether the class reads a name and does not expect it to be absent, although it is. */
+        boolean lacks(String name) {
+            String property = declared.aliases.getOrDefault(name, name);
+            return declared.parts.containsKey(name)
+                    && !declared.removed.contains(property)
+                    && !properties.containsKey(storedName(name))
+                    && !properties.containsKey(storedName(property));
+        }
+
+        private void replaceNames() {
+            declared.aliases.forEach((alias, name) -> {
+                // Jackson adds no prefix or suffix to an alias.
+                if (properties.containsKey(alias) && storedName(name).equals(name)) {
+                    properties.putIfAbsent(name, properties.remove(alias));
+                }
+            });
+            for (String name : declared.removed) {
+                if (declared.parts.containsKey(name)) { // The class still reads it, and expects it to be absent.
+                    properties.putIfAbsent(storedName(name), null);
+                } else {
+                    properties.remove(storedName(name));
+                }
+            }
+        }
+    }
+
     /** Changes {@code tree} so that no declared change distinguishes it from that of another release, and returns it. */
     @Nullable
     Object normalize(@Nullable Object tree) {
-        visit(tree, null, root, new HashMap<>());
+        new Walk(Instance::replaceNames).visit(tree, null, root);
         return tree;
     }
 
-    /** @param visited needed because several parts may lead to the same node */
-    private void visit(
-            @Nullable Object node, @Nullable Object holder, Declared type, Map<Declared, Set<Object>> visited) {
-        if ((node instanceof Map || node instanceof List)
-                && visited.computeIfAbsent(type, _ -> Collections.newSetFromMap(new IdentityHashMap<>()))
-                        .add(node)) {
-            apply(node, holder, type, UnaryOperator.identity(), visited);
-        }
+    /** Passes each object of {@code tree} that is no map to {@code action}, with its concrete class. */
+    void forEachObject(@Nullable Object tree, Consumer<Instance> action) {
+        new Walk(object -> {
+                    if (object.declared.subtypes.isEmpty() && !object.declared.parts.containsKey(JacksonStructure.KEY)) {
+                        action.accept(object);
+                    }
+                })
+                .visit(tree, null, root);
     }
 
-    /** @param storedName adds the prefix and suffix of an unwrapped value to the name of a property */
-    private void apply(
-            Object node,
-            @Nullable Object holder,
-            Declared type,
-            UnaryOperator<String> storedName,
-            Map<Declared, Set<Object>> visited) {
-        Declarations declared = byType.computeIfAbsent(type, this::declarationsOf);
-        if (declared.subtypes.isPresent()) {
-            JacksonSubtypes subtypes = declared.subtypes.get();
-            TypeIdFormat format = subtypes.format;
-            Optional<Declared> subtype = format.idOf(node, holder)
-                    .map(id -> declared.parts.get(format.partName(id)))
-                    .or(() -> subtypes.findByReading(node, declared.parts.values()));
-            Object content = format.contentOf(node);
-            replaceNames(content, declared, storedName);
-            if (subtype.isPresent()) {
-                visit(content, null, subtype.get(), visited);
-            } else if (type.member() != null) { // The declarations of the base type still apply.
-                visit(node, holder, new Declared(type.javaType(), false, null), visited);
-            }
-            return;
-        }
-        replaceNames(node, declared, storedName);
-        declared.parts.forEach((name, part) -> {
-            if (name.contains(JacksonStructure.UNWRAPPED)) {
-                String pattern = name.substring(
-                        name.indexOf(JacksonStructure.UNWRAPPED) + JacksonStructure.UNWRAPPED.length(),
-                        name.length() - 1);
-                apply(node, holder, part, inner -> storedName.apply(pattern.replace("*", inner)), visited);
-            } else {
-                JacksonDifferences.select(node, storedName.apply(name))
-                        .forEach(inner -> visit(inner, node, part, visited));
-            }
-        });
-    }
+    private final class Walk {
+        private final Consumer<Instance> action;
 
-    private static void replaceNames(@Nullable Object node, Declarations declared, UnaryOperator<String> storedName) {
-        if (!(node instanceof Map)) {
-            return;
+        /** Needed because several parts may lead to the same node. */
+        private final Map<Declared, Set<Object>> visited = new HashMap<>();
+
+        Walk(Consumer<Instance> action) {
+            this.action = action;
         }
-        @SuppressWarnings("unchecked") // As readTree creates it.
-        Map<Object, @Nullable Object> object = (Map<Object, @Nullable Object>) node;
-        declared.aliases.forEach((alias, name) -> {
-            // Jackson adds no prefix or suffix to an alias.
-            if (object.containsKey(alias) && storedName.apply(name).equals(name)) {
-                object.putIfAbsent(name, object.remove(alias));
+
+        void visit(@Nullable Object node, @Nullable Object holder, Declared type) {
+            if ((node instanceof Map || node instanceof List)
+                    && visited.computeIfAbsent(type, _ -> Collections.newSetFromMap(new IdentityHashMap<>()))
+                            .add(node)) {
+                apply(node, holder, type, UnaryOperator.identity());
             }
-        });
-        for (String name : declared.removed) {
-            if (declared.parts.containsKey(name)) { // The class still reads it, and expects it to be absent.
-                object.putIfAbsent(storedName.apply(name), null);
-            } else {
-                object.remove(storedName.apply(name));
+        }
+
+        private void apply(Object node, @Nullable Object holder, Declared type, UnaryOperator<String> storedName) {
+            Declarations declared = byType.computeIfAbsent(type, FormerProperties.this::declarationsOf);
+            if (declared.subtypes.isPresent()) {
+                JacksonSubtypes subtypes = declared.subtypes.get();
+                TypeIdFormat format = subtypes.format;
+                Optional<Declared> subtype = format.idOf(node, holder)
+                        .map(id -> declared.parts.get(format.partName(id)))
+                        .or(() -> subtypes.findByReading(node, declared.parts.values()));
+                Object content = format.contentOf(node);
+                if (content instanceof Map<?, ?> object) {
+                    action.accept(new Instance(object, type, declared, storedName));
+                }
+                if (subtype.isPresent()) {
+                    visit(content, null, subtype.get());
+                } else if (type.member() != null) { // The declarations of the base type still apply.
+                    visit(node, holder, new Declared(type.javaType(), false, null));
+                }
+                return;
             }
+            if (node instanceof Map<?, ?> object) {
+                action.accept(new Instance(object, type, declared, storedName));
+            }
+            declared.parts.forEach((name, part) -> {
+                if (name.contains(JacksonStructure.UNWRAPPED)) {
+                    String pattern = name.substring(
+                            name.indexOf(JacksonStructure.UNWRAPPED) + JacksonStructure.UNWRAPPED.length(),
+                            name.length() - 1);
+                    apply(node, holder, part, inner -> storedName.apply(pattern.replace("*", inner)));
+                } else {
+                    JacksonDifferences.select(node, storedName.apply(name)).forEach(inner -> visit(inner, node, part));
+                }
+            });
         }
     }
 

@@ -91,14 +91,19 @@ public record JacksonMapper(Serializer serializer, Object mapper) {
     /** @param transform changes the outermost {@code JsonNode} first */
     @Nullable
     Object readTree(byte[] bytes, UnaryOperator<Object> transform) {
-        Method readTree = method("readTree", byte[].class);
-        Class<?> node = readTree.getReturnType();
+        return toPlain(transform.apply(Reflection.call(
+                method("readTree", byte[].class), mapper, Reflection.call(decompress(), serializer, (Object) bytes))));
+    }
+
+    /** Returns a {@code JsonNode} in the form of {@link #readTree}. */
+    @Nullable
+    Object toPlain(Object json) {
+        Class<?> node = method("readTree", byte[].class).getReturnType();
         return new NodeMethods(
                         Reflection.method(node, "getNodeType"),
                         Reflection.method(node, "fieldNames"),
                         Reflection.method(node, "get", String.class))
-                .toPlain(transform.apply(
-                        Reflection.call(readTree, mapper, Reflection.call(decompress(), serializer, (Object) bytes))));
+                .toPlain(json);
     }
 
     private record NodeMethods(Method getNodeType, Method fieldNames, Method get) {

@@ -1,7 +1,6 @@
 package org.uitto.kryo.internal.jackson;
 
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -16,13 +15,12 @@ import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import scala.Function0;
 
 /**
- * Finds the properties that Jackson has skipped in a message, or in a stored value whose structure does not show them. Unlike {@link JacksonVersionCheck}, it does not know the structure of the
+ * Finds the properties that Jackson has skipped in a message, or in a stored value whose structure does not show them. Unlike {@link JacksonVersionCheck}, it knows only the {@link JacksonSignature} of the
  * writer's class. A message is parsed only if this node would write it with other bytes. Thread-safe.
  */
 public final class JacksonMessageCheck {
     private final ExtendedActorSystem system;
     private final Map<Class<?>, String> structures = new ConcurrentHashMap<>();
-    private final Map<Class<?>, FormerProperties> formerProperties = new ConcurrentHashMap<>();
     private final Set<Class<?>> warned = ConcurrentHashMap.newKeySet();
 
     public JacksonMessageCheck(ExtendedActorSystem system) {
@@ -33,31 +31,37 @@ public final class JacksonMessageCheck {
      * Checks a {@code value} that {@code serializer}, one of Jackson's, has read from {@code bytes}.
      *
      * @param transform what a migration has done first
-     * @return why it is refused: it has a value in an unknown property, or one that does not fit
+     * @param isMessage false for a stored value, whose recorded structures show the removed properties
+     * @return why it is refused: it has a value in an unknown property or one that does not fit, or lacks a removed property
      */
-    public Optional<String> check(Object value, Serializer serializer, byte[] bytes, UnaryOperator<Object> transform) {
-        return skippedIn(value, serializer, bytes, transform).stream()
-                .findFirst()
-                .map(
-                        property -> property.describe(value.getClass())
-                                + " If the data is newer, update this node. If the change is already declared, see \"Jackson classes\" in docs/reference/class-changes.md.");
-    }
-
-    private List<SkippedProperty> skippedIn(
-            Object value, Serializer serializer, byte[] bytes, UnaryOperator<Object> transform) {
+    public Optional<String> check(
+            Object value,
+            Serializer serializer,
+            byte[] bytes,
+            UnaryOperator<Object> transform,
+            JacksonSignature.Writer writer,
+            boolean isMessage) {
+        JacksonMapper mapper = JacksonMapper.of(serializer).orElseThrow();
         try {
+            Optional<String> missing = isMessage && writer.hasRemovals()
+                    ? withTransport(() -> writer.missingIn(mapper.readTree(bytes, transform)))
+                    : Optional.empty();
             byte[] rewritten = withTransport(() -> serializer.toBinary(value));
-            if (Arrays.equals(bytes, rewritten) || differOnlyInOrder(bytes, rewritten)) {
-                return List.of();
+            if (missing.isPresent() || Arrays.equals(bytes, rewritten) || differOnlyInOrder(bytes, rewritten)) {
+                return missing;
             }
-            JacksonMapper mapper = JacksonMapper.of(serializer).orElseThrow();
-            FormerProperties former =
-                    formerProperties.computeIfAbsent(value.getClass(), type -> new FormerProperties(mapper, type));
+            FormerProperties former = writer.reader();
             return SkippedProperty.between(
-                    withTransport(() -> former.normalize(mapper.readTree(bytes, transform))),
-                    withTransport(() -> former.normalize(mapper.readTree(rewritten))),
-                    () -> structures.computeIfAbsent(
-                            value.getClass(), type -> new JacksonStructure(mapper).describe(type)));
+                            withTransport(
+                                    () -> former.normalize(writer.applyDefaults(mapper.readTree(bytes, transform)))),
+                            withTransport(() -> former.normalize(mapper.readTree(rewritten))),
+                            () -> structures.computeIfAbsent(
+                                    value.getClass(), type -> new JacksonStructure(mapper).describe(type)))
+                    .stream()
+                    .findFirst()
+                    .map(
+                            property -> property.describe(value.getClass())
+                                    + " If the data is newer, update this node. If the change is already declared, see \"Jackson classes\" in docs/reference/class-changes.md.");
         } catch (Throwable thrown) {
             Throwable e = ApplicationExceptionPolicy.contain(thrown);
             if (warned.add(value.getClass())) {
@@ -67,7 +71,7 @@ public final class JacksonMessageCheck {
                                 value.getClass().getName(),
                                 e);
             }
-            return List.of();
+            return Optional.empty();
         }
     }
 

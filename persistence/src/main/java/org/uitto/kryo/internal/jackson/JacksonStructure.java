@@ -6,6 +6,7 @@ import java.lang.reflect.AnnotatedElement;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,12 +48,15 @@ public final class JacksonStructure {
 
     final JacksonObject mapper;
     final JacksonObject config;
-    private final JacksonMapper jackson;
+    final JacksonMapper jackson;
 
     /** Whether the descriptions so far have a part that may hold classes of the application, and does not show them. */
     boolean isOpaque;
 
-    /** The properties in the descriptions so far. */
+    /** The objects and containers in the descriptions so far. */
+    final Set<Declared> described = new LinkedHashSet<>();
+
+    /** The properties in them. */
     final Set<String> names = new TreeSet<>();
 
     /** The aliases in them, and the names in {@code @Removed}. */
@@ -178,6 +182,7 @@ public final class JacksonStructure {
                     "The properties of a Jackson class lead to more than " + MAX_OBJECTS + " objects or " + MAX_DEPTH
                             + " levels, among them " + type.raw().getName());
         }
+        described.add(type);
         Map<String, Object> description = new TreeMap<>();
         partsOf(type, false).forEach((name, part) -> description.put(name, describe(part, enclosing)));
         names.addAll(description.keySet());
@@ -278,7 +283,12 @@ public final class JacksonStructure {
         }
         JacksonObject bean = mapper.get("getSerializationConfig").get("introspect", javaType);
         return bean.find("findJsonValueAccessor")
-                .map(accessor -> declared(accessor.get("getType"), null))
+                .map(accessor -> {
+                    Declared content = declared(accessor.get("getType"), null);
+                    // The creator of the class may use only a part of that.
+                    isOpaque |= !isScalar(content) || Iterable.class.isAssignableFrom(content.raw);
+                    return content;
+                })
                 .orElseGet(() -> subtypesOf(type).isPresent()
                         ? type
                         : new Declared(refined(javaType, bean.get("getClassInfo")), false, member));
@@ -290,7 +300,7 @@ public final class JacksonStructure {
         return declared(content, content.is("isContainerType") ? null : member);
     }
 
-    private Declared typeOf(JacksonObject property) {
+    Declared typeOf(JacksonObject property) {
         JacksonObject member = property.get("getPrimaryMember");
         return declared(refined(property.get("getPrimaryType"), member), PolymorphicMember.of(member));
     }

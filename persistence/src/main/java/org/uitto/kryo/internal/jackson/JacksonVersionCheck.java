@@ -64,7 +64,6 @@ public final class JacksonVersionCheck {
         /** Empty until the facts are needed, or if it cannot be determined. */
         volatile String description = "";
 
-        volatile boolean isOpaque = true;
         volatile @Nullable Comparison latest;
 
         LocalClass(JacksonMapper mapper, Object value) {
@@ -78,7 +77,6 @@ public final class JacksonVersionCheck {
             try {
                 JacksonStructure structure = new JacksonStructure(mapper);
                 description = structure.describeWithFormerNames(type);
-                isOpaque = structure.isOpaque;
                 names.computeIfAbsent(manifest, _ -> new ConcurrentSkipListSet<>())
                         .addAll(structure.names);
                 formerNames
@@ -191,13 +189,6 @@ public final class JacksonVersionCheck {
         return local.map(found -> found.description).orElse("");
     }
 
-    /** Returns whether a Jackson value may have properties that the structure of its class does not show. */
-    public boolean isOpaque(Serializer serializer, Object value) {
-        Optional<LocalClass> local = classOf(serializer, value);
-        var _ = facts.all(); // Describes the class.
-        return local.filter(found -> found.isOpaque).isPresent();
-    }
-
     /** Describes a difference for which {@code type} may refuse values that were written with {@code structure}. */
     public static Optional<String> differenceTo(String structure, Class<?> type, JacksonMapper mapper) {
         return JacksonComparison.of(new JacksonStructure(mapper), structure, type).all.stream()
@@ -230,6 +221,7 @@ public final class JacksonVersionCheck {
             JacksonMigrations.Format stored,
             Serializer own,
             Function<Object, byte[]> writer,
+            JacksonSignature.Writer writtenBy,
             VersionListener listener) {
         LocalClass local = classOf(own, value).orElse(null);
         if (local == null
@@ -238,7 +230,7 @@ public final class JacksonVersionCheck {
             return Optional.empty();
         }
         Object tree = JacksonMapper.of(stored.serializer())
-                .map(mapper -> mapper.readTree(bytes))
+                .map(mapper -> writtenBy.applyDefaults(mapper.readTree(bytes)))
                 .orElse(List.of());
         List<Difference> found = local.differences().stream()
                 .flatMap(each -> each.affecting(tree, () -> local.mapper.readTree(writer.apply(value))).stream())

@@ -22,10 +22,14 @@ public record WrappedValue(Object value, int serializerId, String manifest, byte
                 : value instanceof Some<?> some ? some.value() : null;
     }
 
+    /** Like {@link #ofOptional}, also for a successful {@code StatusReply}. */
+    public static @Nullable Object contentOf(Object value) {
+        return value instanceof StatusReply<?> reply && reply.isSuccess() ? reply.getValue() : ofOptional(value);
+    }
+
     /** Returns the content of {@code value}, which {@code serializer} has read from {@code bytes}; null if it is no such wrapper. */
     public static @Nullable WrappedValue in(Object value, Serializer serializer, byte[] bytes) {
-        Object content =
-                value instanceof StatusReply<?> reply && reply.isSuccess() ? reply.getValue() : ofOptional(value);
+        Object content = contentOf(value);
         // StatusReply.ack() has no bytes.
         return content == null
                         || bytes.length == 0

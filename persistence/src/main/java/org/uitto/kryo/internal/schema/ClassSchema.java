@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The schema of one class, as it was when its objects were written.
@@ -23,6 +24,9 @@ public record ClassSchema(int id, Form form, List<FieldSchema> parts, List<Strin
     private static final String OLDEST_READABLE = "oldest ";
     private static final String DEFAULT = "default ";
 
+    /** The id under which each {@link #signature} is written: that of the values of other serializers. Uitto 0.8 ignores its schema. */
+    public static final int DELEGATED_ID = 99;
+
     /** The encoding of the objects. The order of the constants is part of the format. */
     public enum Form {
         /** The number of components, then each component. */
@@ -35,6 +39,30 @@ public record ClassSchema(int id, Form form, List<FieldSchema> parts, List<Strin
         ROW,
         /** A count, then that many pairs of objects with their classes. */
         PAIRS
+    }
+
+    /** Returns the schema of a class that another serializer writes. It has a negative id, and {@code lines} in place of removed fields. */
+    public static ClassSchema signature(String className, List<String> lines) {
+        int id = signatureId(className);
+        return new ClassSchema(
+                id,
+                Form.CONSTANT,
+                List.of(),
+                Stream.concat(Stream.of(HexFormat.of().toHexDigits(id)), lines.stream()).toList());
+    }
+
+    /** Returns the id of the {@link #signature} of a class. */
+    public static int signatureId(String className) {
+        return className.hashCode() | Integer.MIN_VALUE;
+    }
+
+    public boolean isSignature() {
+        return id < 0;
+    }
+
+    /** Returns the lines of a {@link #signature}. */
+    public List<String> signatureLines() {
+        return removed.subList(1, removed.size());
     }
 
     /** Returns whether the id is derived from a name of the class. */
@@ -95,7 +123,7 @@ public record ClassSchema(int id, Form form, List<FieldSchema> parts, List<Strin
 
     @SuppressWarnings("EnumOrdinal") // The order is part of the format.
     public void write(Output output) {
-        output.writeVarInt(id, true);
+        output.writeVarInt(isSignature() ? DELEGATED_ID : id, true);
         output.writeByte(form.ordinal() | (removed.isEmpty() ? 0 : HAS_REMOVED));
         if (form == Form.RECORD || form == Form.FIELDS) {
             output.writeVarInt(parts.size(), true);
@@ -115,7 +143,10 @@ public record ClassSchema(int id, Form form, List<FieldSchema> parts, List<Strin
         }
         Form form = FORMS[ordinal];
         List<FieldSchema> parts = form == Form.RECORD || form == Form.FIELDS ? readParts(input) : List.of();
-        return new ClassSchema(id, form, parts, (first & HAS_REMOVED) == 0 ? List.of() : FieldSchema.readNames(input));
+        List<String> removed = (first & HAS_REMOVED) == 0 ? List.of() : FieldSchema.readNames(input);
+        boolean isSignature = id == DELEGATED_ID && removed.size() > 1;
+        return new ClassSchema(
+                isSignature ? HexFormat.fromHexDigits(removed.getFirst()) | Integer.MIN_VALUE : id, form, parts, removed);
     }
 
     private static List<FieldSchema> readParts(Input input) {

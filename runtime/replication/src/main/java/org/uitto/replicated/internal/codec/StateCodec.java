@@ -71,7 +71,7 @@ public final class StateCodec {
                     CanonicalForm.isActive()
                             ? SerializerChoice.canonicalBytes(bindings, serializer, value)
                             : bindings.toBinary(serializer, value)));
-            return ClassShapes.NONE;
+            return bindings.schemasOf(value);
         } catch (Throwable e) {
             throw ValueCodec.unwritable(value, ApplicationExceptionPolicy.contain(e));
         }
@@ -97,7 +97,7 @@ public final class StateCodec {
             throw new UncheckedIOException(e);
         }
         try {
-            return codec.deserialized(writer.serializerId(), writer.manifest(), whole, mode);
+            return codec.deserialized(writer.serializerId(), writer.manifest(), whole, writtenAs, mode);
         } catch (Throwable e) {
             throw ValueCodec.unreadable(
                     writer.serializerId(), writer.manifest(), ApplicationExceptionPolicy.contain(e));

@@ -264,6 +264,7 @@ public final class ValueCodec {
                 byte[] bytes = errors.toBinary(serializer, value);
                 output.writeInt(bytes.length);
                 output.writeBytes(bytes);
+                appended = appended.and(bindings.schemasOf(value));
             }
         } catch (CodecException ofInnerValue) {
             output.setPosition(start);
@@ -483,6 +484,7 @@ public final class ValueCodec {
                             serializerId,
                             manifest == null ? "" : manifest,
                             Arrays.copyOfRange(input.getBuffer(), start, start + length),
+                            writtenAs,
                             mode);
         } catch (Throwable e) {
             throw unreadable(serializerId, manifest, ApplicationExceptionPolicy.contain(e));
@@ -496,10 +498,10 @@ public final class ValueCodec {
                 e);
     }
 
-    Object deserialized(int serializerId, String manifest, byte[] bytes, ReadMode mode)
+    Object deserialized(int serializerId, String manifest, byte[] bytes, ClassShapes writtenAs, ReadMode mode)
             throws UnreadableBytesException {
         Object value = bindings.fromBinary(serializerId, manifest, bytes);
-        bindings.checkRead(value, serializerId, manifest, bytes, mode);
+        bindings.checkRead(value, serializerId, manifest, bytes, writtenAs, mode);
         return errors.restore(value, bytes);
     }
 }

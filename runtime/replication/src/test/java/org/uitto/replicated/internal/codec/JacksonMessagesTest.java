@@ -33,6 +33,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.Removed;
 import org.uitto.kryo.UnreadableBytesException;
 import org.uitto.kryo.internal.release.ReadMode;
@@ -278,14 +279,15 @@ class JacksonMessagesTest {
         }
     }
 
+    /** Omits the signature, which would show that this release has written the reply. */
     private Object readRenamed(Object reply, String nameOfSameLength) throws CodecException {
-        String written = new String(codec.write(List.of(reply)), ISO_8859_1);
+        String written = new String(codec.writeForComparison(reply), ISO_8859_1);
         return codec.readReply(ByteString.fromString(written.replace("cents", nameOfSameLength), ISO_8859_1));
     }
 
     private Object read(String type, String json) throws UnreadableBytesException {
 
-        return codec.deserialized(JACKSON_JSON, manifestOf(type), bytesOf(json), ReadMode.MESSAGE);
+        return codec.deserialized(JACKSON_JSON, manifestOf(type), bytesOf(json), ClassShapes.NONE, ReadMode.MESSAGE);
     }
 
     private static String manifestOf(String type) {

@@ -42,7 +42,8 @@ public final class ClassShapes {
     private ClassShapes(List<ClassSchema> schemas) {
         this.byId = schemas.toArray(ClassSchema[]::new);
         Arrays.sort(byId, Comparator.comparingInt(ClassSchema::id));
-        this.ofKryo = Arrays.stream(byId).filter(schema -> !schema.isSignature()).toList();
+        this.ofKryo =
+                Arrays.stream(byId).filter(schema -> !schema.isSignature()).toList();
         this.bytes = encoded();
     }
 

@@ -46,7 +46,8 @@ final class DelegatedValueCheck {
         if (known == null) {
             Serializer bound = bindings.boundTo(type);
             known = bound != null && JacksonMapper.isUsedBy(bound)
-                    ? registry.intern(ClassShapes.of(List.of(signatureOf(type, bound).schema())))
+                    ? registry.intern(
+                            ClassShapes.of(List.of(signatureOf(type, bound).schema())))
                     : ClassShapes.NONE;
             schemas.put(type, known);
         }
@@ -141,7 +142,8 @@ final class DelegatedValueCheck {
                         || !own.equals(stored)
                         || versions.repeatedReads().hasDiffered(subjectOf(manifest)))
                 && !Arrays.equals(bytes, writer.apply(value))) {
-            requireRepeatable(manifest, () -> bindings.fromBinary(stored.serializer().identifier(), manifest, bytes));
+            requireRepeatable(
+                    manifest, () -> bindings.fromBinary(stored.serializer().identifier(), manifest, bytes));
         }
         Optional<String> unmigrated = bindings.migrations().compare(value, bytes, stored, own, writer, listener);
         if (unmigrated.isPresent()) {

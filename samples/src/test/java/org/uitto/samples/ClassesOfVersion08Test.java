@@ -7,12 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.samples.PaymentNode.TIMEOUT;
 
 import com.typesafe.config.ConfigUtil;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +34,7 @@ import org.uitto.reach.internal.PortAllocator;
 import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.samples.PaymentNode.FeeRemoved;
+import org.uitto.samples.PaymentNode.Json;
 import org.uitto.samples.PaymentNode.WithDefaultFee;
 import org.uitto.samples.PaymentNode.WithFee;
 import org.uitto.samples.PaymentNode.WithTags;
@@ -161,6 +165,41 @@ class ClassesOfVersion08Test {
         int other = PortAllocator.next();
         cluster += "uitto.members.b = \"127.0.0.1:" + other + "\"\nuitto.entities.shared-log = main\n";
         return other;
+    }
+
+    @Test
+    void version08ReadsTheJacksonRepliesAndDataOfThisVersion() throws Exception {
+        String binding = "pekko.actor.serialization-bindings.\"" + Json.class.getName() + "\" = jackson-json\n";
+        String own = settings(Json.class) + binding + "uitto.kryo.prefer-bindings = on";
+        String classPath = Stream.concat(
+                        Stream.of(ReleasedJar.path(8)),
+                        Stream.of(System.getProperty("java.class.path", "").split(File.pathSeparator))
+                                .filter(entry -> entry.matches(".*(jackson|paranamer|lz4)[^/]*\\.jar")))
+                .collect(Collectors.joining(File.pathSeparator));
+        String client = PaymentNode.settings(0) + binding + "uitto.contact-points = [\"127.0.0.1:" + port + "\"]";
+        try (ReleasedProcess old = new ReleasedProcess(folder, classPath, PaymentNode.class, own, "5")) {
+            old.awaitOutput(PaymentNode.REPLY);
+            old.stop();
+        }
+
+        try (ReleasedProcess old = new ReleasedProcess(folder, classPath, PaymentNode.class, client, "6", "0")) {
+            run(own, node -> {
+                old.awaitOutput((PaymentNode.REPLY + "Json[net=6, fee=3]" + System.lineSeparator()).repeat(2));
+                assertEquals(
+                        SnapshotOutcome.Result.TAKEN,
+                        Raft.get(node)
+                                .operations()
+                                .takeSnapshot(PaymentNode.KEY.group(), "127.0.0.1:" + port, TIMEOUT)
+                                .toCompletableFuture()
+                                .join()
+                                .result());
+                PaymentNode.pay(node, 7);
+            });
+        }
+
+        try (ReleasedProcess old = new ReleasedProcess(folder, classPath, PaymentNode.class, own, "0")) {
+            old.awaitOutput(PaymentNode.REPLY + "Json[net=7, fee=3]");
+        }
     }
 
     private static void elect(ActorSystem<Void> node, String name) {

@@ -26,7 +26,8 @@ class LiveQueryBesideOldNodeTest {
     record LastPayment() implements Procedure<String> {
         @Override
         public String run(Transaction tx) {
-            return tx.<Pay, String>read(tx.entityRefFor(PaymentNode.KEY, "anna"), replyTo -> new Pay(0, replyTo));
+            return tx.<Pay, Object>read(tx.entityRefFor(PaymentNode.KEY, "anna"), replyTo -> new Pay(0, replyTo))
+                    .toString();
         }
     }
 

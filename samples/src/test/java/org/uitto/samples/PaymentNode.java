@@ -26,7 +26,7 @@ final class PaymentNode {
     static final String REPLY = "reply: ";
 
     /** Only reads if {@code net} is 0. */
-    record Pay(long net, ActorRef<String> replyTo) implements KryoSerializable {}
+    record Pay(long net, ActorRef<Object> replyTo) implements KryoSerializable {}
 
     record WithFee(long net, long fee) implements KryoSerializable {}
 
@@ -48,6 +48,9 @@ final class PaymentNode {
         }
     }
 
+    /** Needs a binding to Jackson. It is also its own reply, which bypasses the proxy after a write. */
+    record Json(long net, Integer fee) {}
+
     @KeepEvents
     private static final class Payment extends ReplicatedBehavior<Pay, Object, Object> {
         private final String eventClass;
@@ -63,6 +66,11 @@ final class PaymentNode {
 
         @Override
         protected CommandHandler<Pay, Object, Object> commandHandler() {
+            if (eventClass.equals(Json.class.getName())) {
+                return (state, pay) -> pay.net() == 0
+                        ? Effect().reply(pay.replyTo(), state)
+                        : Effect().persist(newEvent(pay.net())).thenRun(pay.replyTo()::tell);
+            }
             return (state, pay) -> pay.net() == 0
                     ? Effect().reply(pay.replyTo(), state.toString())
                     : Effect().persist(newEvent(pay.net())).thenReply(pay.replyTo(), Object::toString);
@@ -111,19 +119,20 @@ final class PaymentNode {
     static String pay(ActorSystem<?> system, long net) {
         return ClusterSharding.get(system)
                 .entityRefFor(KEY, system.settings().config().getString("payment.id"))
-                .<String>ask(replyTo -> new Pay(net, replyTo), TIMEOUT)
+                .ask((ActorRef<Object> replyTo) -> new Pay(net, replyTo), TIMEOUT)
                 .toCompletableFuture()
-                .join();
+                .join()
+                .toString();
     }
 
-    /** Takes the settings and an optional amount, prints the reply, and runs until its input ends. */
+    /** Takes the settings and optional amounts, prints the replies, and runs until its input ends. */
     public static void main(String[] arguments) throws IOException {
         ActorSystem<Void> system = start(arguments[0]);
         try {
-            if (arguments.length > 1) {
+            for (String amount : List.of(arguments).subList(1, arguments.length)) {
                 String reply = "";
                 for (int i = 0; i < system.settings().config().getInt("payment.count"); i++) {
-                    reply = pay(system, Long.parseLong(arguments[1]));
+                    reply = pay(system, Long.parseLong(amount));
                 }
                 System.out.println(REPLY + reply);
             }

@@ -31,8 +31,8 @@ record ClassChange(String name, Codec codec, String writer, String sample, Strin
                     both("declared", AB, "new X(1, 2)", "@Removed(\"b\")" + A, false),
                     both("added", A, "new X(1)", AB, false),
                     both("emptyList", withDefault("List<String>", "null", "List.of()"), "new X(1, null)", A, false),
-                    kryo("constant", withDefault("int", "0", "100"), "new X(1, 0)", A, false),
-                    kryo("text", withDefault("String", "null", "\"basic\""), "new X(1, null)", A, false),
+                    both("constant", withDefault("int", "0", "100"), "new X(1, 0)", A, false),
+                    both("text", withDefault("String", "null", "\"basic\""), "new X(1, null)", A, false),
                     both("field", AB, "new X(1, 2)", A, true),
                     both("twin", AB, "new X(5, 5)", A, true),
                     both("renamed", AB, "new X(1, 2)", "record X(long a, long c) implements $ {}", true),
@@ -45,6 +45,14 @@ record ClassChange(String name, Codec codec, String writer, String sample, Strin
                             "new X().zero()",
                             "class X implements $ { public long a = 1; }",
                             true),
+                    jackson("customReader", AB, "new X(1, 2)", """
+                            class Reader extends JsonDeserializer<X> {
+                                public X deserialize(com.fasterxml.jackson.core.JsonParser in, DeserializationContext context) throws java.io.IOException {
+                                    return new X(context.readTree(in).elements().next().asLong(), 0);
+                                }
+                            }
+                            @com.fasterxml.jackson.databind.annotation.JsonDeserialize(using = Reader.class)
+                            record X(long a, @JsonInclude(JsonInclude.Include.NON_DEFAULT) long b) implements $ {}""", true),
                     both("narrow", AB, "new X(1, 3_000_000_000L)", with("int"), true),
                     both("fraction", with("double"), "new X(1, 1.5)", AB, true),
                     nested("inList", "List<In>", "List.of(new In(1, 2))"),

@@ -218,22 +218,15 @@ class WholeValuesTest {
         return wrong;
     }
 
-    /** Returns false for the cases that {@code docs/reference/guarantees.md} assumes away, and for Jackson in a record, which Kryo writes. */
+    /** Returns false for Jackson in a record, which Kryo writes, and for a stored Jackson value whose removed property no release has had. */
     private static boolean isSpecified(String channel, ClassChange change) {
         if (change.codec() == ClassChange.Codec.KRYO) {
             return change.isRefused() || !channel.equals("argument"); // The caller may run a procedure itself.
         }
         return switch (channel) {
-            case "direct reply",
-                    "record",
-                    "put",
-                    "transaction's put",
-                    "transaction's read",
-                    "procedure's read",
-                    "argument" -> false;
-            case "state of store", "event stream" ->
-                !List.of("zeroForConstant", "removed").contains(change.name());
-            default -> !List.of("zeroForConstant", "boxedZero", "removed").contains(change.name());
+            case "record", "put", "transaction's put", "transaction's read", "procedure's read", "argument" -> false;
+            case "event stream" -> !change.name().equals("removed");
+            default -> true;
         };
     }
 

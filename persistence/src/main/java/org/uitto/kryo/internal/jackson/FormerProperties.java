@@ -102,7 +102,8 @@ final class FormerProperties {
     /** Passes each object of {@code tree} that is no map to {@code action}, with its concrete class. */
     void forEachObject(@Nullable Object tree, Consumer<Instance> action) {
         new Walk(object -> {
-                    if (object.declared.subtypes.isEmpty() && !object.declared.parts.containsKey(JacksonStructure.KEY)) {
+                    if (object.declared.subtypes.isEmpty()
+                            && !object.declared.parts.containsKey(JacksonStructure.KEY)) {
                         action.accept(object);
                     }
                 })

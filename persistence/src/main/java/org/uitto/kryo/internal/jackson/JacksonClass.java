@@ -65,7 +65,10 @@ final class JacksonClass {
         return deserializer == null
                 || !PLAIN.contains(deserializer.value().getClass().getName())
                 || deserializer.get("getValueInstantiator").is("canCreateUsingDelegate")
-                || tryCall(structure.mapper.get("getSerializerProviderInstance"), "findValueSerializer", type.javaType())
+                || tryCall(
+                                structure.mapper.get("getSerializerProviderInstance"),
+                                "findValueSerializer",
+                                type.javaType())
                         .filter(found -> PLAIN.contains(found.value().getClass().getName()))
                         .isEmpty()
                 || bean.find("findAnySetterAccessor").isPresent()
@@ -107,8 +110,8 @@ final class JacksonClass {
                 .filter(each -> each.name().equals(name))
                 .findFirst()
                 .orElse(null);
-        Optional<String> notZero =
-                Optional.of("null").filter(_ -> mayBeZero(structure.typeOf(property).raw()));
+        Optional<String> notZero = Optional.of("null")
+                .filter(_ -> mayBeZero(structure.typeOf(property).raw()));
         if (field == null) {
             return notZero;
         }

@@ -59,7 +59,8 @@ public final class JacksonSignature {
                 Optional<JacksonSubtypes> subtypes = structure.subtypesOf(each);
                 if (subtypes.isPresent()) {
                     structure.isOpaque |= subtypes.get().format.hasCustomResolver();
-                } else if (!each.javaType().is("isContainerType") && classNames.add(each.raw().getName())) {
+                } else if (!each.javaType().is("isContainerType")
+                        && classNames.add(each.raw().getName())) {
                     JacksonClass found = new JacksonClass(structure, each);
                     structure.isOpaque |= found.hasCustomCode();
                     defaults.put(each.raw().getName(), found.defaults());
@@ -74,8 +75,8 @@ public final class JacksonSignature {
         this.isComplete = context.isPresent();
         long hash = UUID.nameUUIDFromBytes((description + context).getBytes(StandardCharsets.UTF_8))
                 .getMostSignificantBits();
-        List<String> lines =
-                new ArrayList<>(List.of((isOpaque ? OPAQUE : "") + HexFormat.of().toHexDigits(hash)));
+        List<String> lines = new ArrayList<>(
+                List.of((isOpaque ? OPAQUE : "") + HexFormat.of().toHexDigits(hash)));
         defaults.forEach((className, ofClass) -> {
             List<String> fields = new ArrayList<>(List.of(className));
             ofClass.forEach((name, text) -> fields.addAll(List.of(name, text)));
@@ -156,8 +157,10 @@ public final class JacksonSignature {
 
         /** Jackson's bytes do not name a nested class, so one that the reader lacks may be any of the reader's under another name. */
         private void forEachDefault(@Nullable Object tree, DefaultVisitor visitor) {
-            List<String[]> classes =
-                    lines.stream().skip(1).map(line -> line.split(SEPARATOR, -1)).toList();
+            List<String[]> classes = lines.stream()
+                    .skip(1)
+                    .map(line -> line.split(SEPARATOR, -1))
+                    .toList();
             if (classes.isEmpty()) {
                 return;
             }

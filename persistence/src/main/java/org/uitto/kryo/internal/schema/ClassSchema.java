@@ -48,7 +48,8 @@ public record ClassSchema(int id, Form form, List<FieldSchema> parts, List<Strin
                 id,
                 Form.CONSTANT,
                 List.of(),
-                Stream.concat(Stream.of(HexFormat.of().toHexDigits(id)), lines.stream()).toList());
+                Stream.concat(Stream.of(HexFormat.of().toHexDigits(id)), lines.stream())
+                        .toList());
     }
 
     /** Returns the id of the {@link #signature} of a class. */
@@ -146,7 +147,10 @@ public record ClassSchema(int id, Form form, List<FieldSchema> parts, List<Strin
         List<String> removed = (first & HAS_REMOVED) == 0 ? List.of() : FieldSchema.readNames(input);
         boolean isSignature = id == DELEGATED_ID && removed.size() > 1;
         return new ClassSchema(
-                isSignature ? HexFormat.fromHexDigits(removed.getFirst()) | Integer.MIN_VALUE : id, form, parts, removed);
+                isSignature ? HexFormat.fromHexDigits(removed.getFirst()) | Integer.MIN_VALUE : id,
+                form,
+                parts,
+                removed);
     }
 
     private static List<FieldSchema> readParts(Input input) {

@@ -125,7 +125,7 @@ public final class Proxies {
         int incarnation = environment.nextIncarnation();
         ActorRef<Object> proxy = environment.spawn(
                 Proxy.create(setup),
-                ProxyMailbox.PROXY + group + "~" + incarnation + OlderPeers.NAME_SUFFIX,
+                ProxyMailbox.PROXY + group + "~" + incarnation + OlderPeers.LATEST_SUFFIX,
                 DispatcherSelector.fromConfig(settings.replicaDispatcher()).withMailboxFromConfig(ProxyMailbox.CONFIG));
         environment.watcher().whenTerminated(proxy, () -> {
             environment.watcher().onUnexpectedTermination(proxy);

@@ -148,9 +148,9 @@ public final class HeldReplies {
     public static void send(ActorRef<Object> target, Object message) {
         Outbox outbox = OUTBOX.get();
         if (target != outbox.ask) {
-            target.tell(message);
+            CheckedReplies.tell(target, message);
         } else if (!outbox.isAskAnswered) {
-            target.tell(message);
+            CheckedReplies.tell(target, message);
             outbox.isAskAnswered = true;
         }
     }

@@ -5,7 +5,9 @@ import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.uitto.kryo.SizeLimit;
+import org.uitto.log.ProtocolVersion;
 import org.uitto.pieces.LargeMessages;
+import org.uitto.replicated.internal.behavior.CheckedReplies;
 import org.uitto.replicated.internal.codec.ErrorReplies;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
@@ -46,6 +48,10 @@ public final class StashedAsks {
 
     /** Returns {@code decision} with a reply to {@code command} that can be of any allowed size. Throws if it cannot be computed or sent. */
     public <E, S> Decision<E, S> withSendableReply(Object command, Decision<E, S> decision) {
+        CheckedReplies checked = CheckedReplies.get(context.system());
+        if (context.protocolVersion().getAsInt() >= ProtocolVersion.NINTH) {
+            ReplyTargets.of(command).filter(StashedAsks::isRemote).ifPresent(checked::onStashedCommandFrom);
+        }
         Step.Reply reply = ReplyTargets.of(command).map(decision::replyTo).orElse(null);
         if (reply == null) {
             return decision;
@@ -56,7 +62,10 @@ public final class StashedAsks {
         }
         LargeMessages messages = LargeMessages.get(context.system());
         int lengthBytes = lengthOf(message, messages);
-        Step.Callback send = new Step.Callback(() -> messages.tell(reply.replyTo(), message, lengthBytes), false);
+        Step.Callback send = new Step.Callback(
+                () -> checked.formsOf(message, reply.replyTo())
+                        .forEach(form -> messages.tell(reply.replyTo(), form, lengthBytes)),
+                false);
         List<Step> steps = new ArrayList<>(decision.steps());
         if (!(command instanceof KeyedCommand)) {
             int index = steps.indexOf(reply);

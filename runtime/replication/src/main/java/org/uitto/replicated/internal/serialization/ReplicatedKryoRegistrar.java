@@ -23,6 +23,7 @@ import org.uitto.replicated.MembershipOutcome;
 import org.uitto.replicated.ReplicaStatus;
 import org.uitto.replicated.SnapshotOutcome;
 import org.uitto.replicated.TransferOutcome;
+import org.uitto.replicated.internal.behavior.CheckedReplies;
 import org.uitto.replicated.internal.codec.ErrorReplies.ErrorReply;
 import org.uitto.replicated.internal.compatibility.PaddedNumber;
 import org.uitto.replicated.internal.copy.ResultStandIns;
@@ -141,6 +142,11 @@ public final class ReplicatedKryoRegistrar implements KryoRegistrar {
                 643,
                 (output, reply) -> reply.write(output),
                 input -> ErrorReply.read(input, refs.system()));
+        messages.add(
+                CheckedReplies.Envelope.class,
+                644,
+                (output, envelope) -> CheckedReplies.get(refs.system()).write(output, envelope),
+                input -> CheckedReplies.get(refs.system()).read(input));
         addCommands(messages, refs, limits);
         addSessions(messages, refs);
         addReads(messages, refs, limits);

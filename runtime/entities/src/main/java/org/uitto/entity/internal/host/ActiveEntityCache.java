@@ -373,7 +373,8 @@ final class ActiveEntityCache<Command> {
         passivate(record);
         if (views != null && !defersRows) {
             boolean isImmutable = guard.copyOf(value) == value;
-            record.setViewRows(views.rowsOf(id, function -> function.apply(isImmutable ? value : guard.copyOf(value))));
+            record.setViewRows(views.rowsOfRecord(
+                    id, value.getClass(), function -> function.apply(isImmutable ? value : guard.copyOf(value))));
         }
         return record;
     }

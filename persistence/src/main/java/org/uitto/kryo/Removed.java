@@ -18,6 +18,11 @@ import java.lang.annotation.Target;
  * without {@code @JsonTypeInfo}, or in {@code @JsonIgnoreProperties} on a property or a builder. Neither has an alias in a
  * {@code @JsonUnwrapped} value with a prefix. Subtypes that Jackson finds by deduction or a custom resolver are recorded by their class names, so
  * renaming or deleting one needs a {@code JacksonMigration}. So does the removal of {@code @JsonTypeInfo}.
+ *
+ * <p>An unknown Jackson property needs no declaration while it has its default. That of a builder or a Scala constructor counts as a value,
+ * unless it is 0, {@code false} or empty. In data from Uitto 0.8, these and {@code null} always count as the default. An unknown property
+ * only causes a warning in data from 0.5 or earlier. It is not noticed in a reply that bypasses the proxy on its way to a process of 0.8, or
+ * inside another of Pekko's wrappers than an optional value or a {@code StatusReply}.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)

@@ -2,6 +2,7 @@ package org.uitto.samples.releases;
 
 import static org.awaitility.Awaitility.waitAtMost;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.entity.References.OnDelete.CASCADE;
@@ -129,6 +130,7 @@ class RefusedRowsTest {
     private static void assertRefused(String reason, Executable request) {
         Throwable refusal = assertThrows(ReplicationException.class, request);
         assertTrue(refusal.toString().contains(reason), refusal::toString);
+        assertFalse(refusal.toString().contains("deleteInBatches"), refusal::toString);
     }
 
     private static <T> BlockingRecords<T> table(ActorSystem<Void> node, Class<T> type) {

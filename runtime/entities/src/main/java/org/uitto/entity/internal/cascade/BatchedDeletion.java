@@ -26,6 +26,7 @@ import org.uitto.entity.internal.table.TableCatalog;
 import org.uitto.entity.transactions.Transactions;
 import org.uitto.entity.transactions.Writes;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 
 /**
  * One call of {@code Records.deleteInBatches}. It reads a {@link DeletionPlan}, and sends it as {@link DeleteBatch}es. It
@@ -51,7 +52,7 @@ final class BatchedDeletion {
     private DeletionPlan plan;
     private int restartCount;
 
-    /** Halved after each rejection, because large records can exceed the size or the time of a transaction. */
+    /** Halved whenever large records have exceeded the size of a log entry. */
     private int maxWrites = DeleteBatch.MAX_STEPS;
 
     BatchedDeletion(
@@ -178,7 +179,7 @@ final class BatchedDeletion {
                 failure -> {
                     if (failure instanceof ReplicationException.BrokenReference) {
                         restart(failure);
-                    } else if (failure.getClass() == ReplicationException.Rejected.class && maxWrites > 1) {
+                    } else if (ErrorCode.of(failure) == ErrorCode.TOO_LARGE && maxWrites > 1) {
                         maxWrites /= 2;
                         send(groups);
                     } else {

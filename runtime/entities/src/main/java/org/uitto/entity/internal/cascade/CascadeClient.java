@@ -14,6 +14,7 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.table.Deletions;
 import org.uitto.entity.transactions.Transactions;
 import org.uitto.replicated.ReplicationException;
+import org.uitto.replicated.internal.protocol.ErrorCode;
 
 /** Sends the deletions of one actor system as procedures. Thread-safe. */
 public final class CascadeClient implements Deletions, Extension {
@@ -56,9 +57,9 @@ public final class CascadeClient implements Deletions, Extension {
 
     /** The leader does not know that an entry which exceeds its size is a cascade. */
     private static Throwable withRemedy(Throwable failure) {
-        return failure.getClass() == ReplicationException.Rejected.class
-                ? new ReplicationException.Rejected(
-                        failure.getMessage() + " (for a cascade that is too large, use Records.deleteInBatches)")
+        return ErrorCode.of(failure) == ErrorCode.TOO_LARGE
+                ? ErrorCode.TOO_LARGE.attachTo(new ReplicationException.Rejected(
+                        failure.getMessage() + " (for a cascade of this size, use Records.deleteInBatches)"))
                 : failure;
     }
 

@@ -341,20 +341,17 @@ public final class Operations {
                 settings.repair().isEnabled(),
                 !hasBeenReady.get(),
                 timeout);
-        // The status of the replicas does not show a type that finds its log in the meantime.
-        List<String> unplaced = hosting.placement().obstacles(List.of());
+        Function<List<ReplicaStatus>, List<String>> placementObstacles = hosting.placement().obstacles();
         return localReplicas(timeout)
                 .thenCompose(own -> check.of(own)
                         .thenApply(reasons -> Stream.of(
-                                        unplaced,
                                         hosting.clusterNameCheck().refusals(),
                                         hosting.bootstrapRefusal().stream()
                                                 .map(reason -> reason + ".")
                                                 .toList(),
-                                        hosting.placement().obstacles(hasBeenReady.get() ? List.of() : own.statuses()),
+                                        placementObstacles.apply(hasBeenReady.get() ? List.of() : own.statuses()),
                                         reasons)
                                 .flatMap(List::stream)
-                                .distinct()
                                 .toList()))
                 .thenApply(reasons -> {
                     hasBeenReady.compareAndSet(false, reasons.isEmpty());

@@ -1,5 +1,6 @@
 package org.uitto.internal.hosting;
 
+import java.util.function.Function;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.uitto.internal.census.NodeCensus;
@@ -43,9 +44,11 @@ public interface TypeLocations {
      * Returns why this node is not ready. A new type that waits for other nodes is no reason, because a rolling update
      * must continue. That does not apply to a log that has bootstrapped since this node started, because all its members then have a release with it.
      *
-     * @param starting the replicas of a node that has not been ready yet; otherwise empty
+     * <p>Call it before requesting the status of the replicas, which does not show a type that finds its log in the meantime.
+     *
+     * @return takes the replicas of a node that has not been ready yet, and otherwise none
      */
-    List<String> obstacles(List<ReplicaStatus> starting);
+    Function<List<ReplicaStatus>, List<String>> obstacles();
 
     /** Returns whether this node runs {@code group} as a shared log. */
     boolean runsLog(GroupId group);

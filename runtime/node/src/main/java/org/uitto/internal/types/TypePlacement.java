@@ -1,5 +1,6 @@
 package org.uitto.internal.types;
 
+import java.util.function.Function;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
@@ -262,28 +262,33 @@ public final class TypePlacement implements TypeLocations {
     }
 
     @Override
-    public List<String> obstacles(List<ReplicaStatus> starting) {
-        Predicate<GroupId> isNewLog = log -> search.hasStartedEmpty(log)
+    public Function<List<ReplicaStatus>, List<String>> obstacles() {
+        List<Map.Entry<PlacedType, Phase>> phases = types.values().stream()
+                .map(placed -> Map.entry(placed, placed.phase))
+                .toList();
+        return starting -> phases.stream()
+                .flatMap(each -> obstacleOf(each.getKey(), each.getValue(), starting)
+                        .map(reason -> each.getKey().group() + ": " + reason + ".")
+                        .stream())
+                .toList();
+    }
+
+    private boolean isNewLog(GroupId log, List<ReplicaStatus> starting) {
+        return search.hasStartedEmpty(log)
                 && starting.stream()
                         .map(ReplicaStatus::group)
                         .anyMatch(replica ->
                                 replica.group().equals(log) && replica.lastLog().index() > 0);
-        return types.values().stream()
-                .flatMap(placed ->
-                        obstacleOf(placed, isNewLog, starting)
-                                .map(reason -> placed.group() + ": " + reason + ".")
-                                .stream())
-                .toList();
     }
 
-    private Optional<String> obstacleOf(PlacedType placed, Predicate<GroupId> isNewLog, List<ReplicaStatus> starting) {
-        return switch (placed.phase) {
+    private Optional<String> obstacleOf(PlacedType placed, Phase phase, List<ReplicaStatus> starting) {
+        return switch (phase) {
             case READING, SEARCHING -> Optional.of("the node is still looking for its data");
             case NEW ->
                 Optional.ofNullable(placed.refusal)
                         .or(() -> possibleRename(placed))
                         .or(() -> Optional.of("it is not added to " + placed.log() + " yet: " + placed.waitReason)
-                                .filter(_ -> isNewLog.test(placed.log())));
+                                .filter(_ -> isNewLog(placed.log(), starting)));
             case UNCONFIRMED, OWN ->
                 starting.stream()
                         .map(ReplicaStatus::group)

@@ -242,7 +242,7 @@ final class ColumnReader {
             if (field.isSerialized()) {
                 parts[i] = read(
                         values.apply(index),
-                        ColumnWriter.typeOf(field),
+                        ColumnWriterFactory.typeOf(field),
                         columns == null ? null : columns.get(index),
                         path.isEmpty() ? field.name() : path + "." + field.name());
                 index++;

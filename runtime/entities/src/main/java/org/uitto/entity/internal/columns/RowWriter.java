@@ -15,10 +15,10 @@ import org.uitto.kryo.internal.ClassModel;
  * <em>shape</em>. A line is the number of the shape, followed by a JSON object. Not thread-safe.
  */
 public final class RowWriter {
-    private record Shape(int number, ColumnWriter.Struct columns) {}
+    private record Shape(int number, StructWriter columns) {}
 
     private final Class<?> declared;
-    private final boolean isExact;
+    private final ColumnWriterFactory writers;
     private final Map<Class<?>, Shape> shapes = new LinkedHashMap<>();
 
     /**
@@ -28,7 +28,7 @@ public final class RowWriter {
      */
     public RowWriter(Class<?> declared, boolean isExact) {
         this.declared = declared;
-        this.isExact = isExact;
+        this.writers = new ColumnWriterFactory(isExact);
         shapeOf(Done.class);
         if (declared != Object.class) {
             Stream.concat(
@@ -53,24 +53,21 @@ public final class RowWriter {
     }
 
     /** The writer receives the id and the state as a map entry. {@link Done} stands for a null state. */
-    private ColumnWriter.Struct columnsOf(Class<?> type) {
-        ColumnWriter.Struct row = new ColumnWriter.Struct(Object.class);
+    private StructWriter columnsOf(Class<?> type) {
+        StructWriter row = new StructWriter(Object.class);
         Function<Object, Object> state = entity -> ((Map.Entry<?, ?>) entity).getValue();
-        row.add("id", entity -> ((Map.Entry<?, ?>) entity).getKey(), ColumnWriter.of(String.class));
+        row.add("id", entity -> ((Map.Entry<?, ?>) entity).getKey(), writers.of(String.class));
         if (type == Done.class) {
             return row;
         }
         boolean hasFields = hasFields(type);
         if (hasFields && type != declared) {
-            row.add("class", _ -> type.getName(), ColumnWriter.of(String.class));
+            row.add("class", _ -> type.getName(), writers.of(String.class));
         }
         if (hasFields) {
-            row.addFieldsOf(type, state, Set.of());
+            writers.addFields(row, type, state, Set.of());
         } else {
-            row.add("state", state, ColumnWriter.of(type));
-        }
-        if (isExact) {
-            row.keepExact();
+            row.add("state", state, writers.of(type));
         }
         return row;
     }

@@ -341,7 +341,8 @@ public final class Operations {
                 settings.repair().isEnabled(),
                 !hasBeenReady.get(),
                 timeout);
-        Function<List<ReplicaStatus>, List<String>> placementObstacles = hosting.placement().obstacles();
+        Function<List<ReplicaStatus>, List<String>> placementObstacles =
+                hosting.placement().obstacles();
         return localReplicas(timeout)
                 .thenCompose(own -> check.of(own)
                         .thenApply(reasons -> Stream.of(

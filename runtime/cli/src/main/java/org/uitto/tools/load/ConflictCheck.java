@@ -97,7 +97,7 @@ final class ConflictCheck {
 
     /** Returns the rows to write, with the parents first. Those of a group refer to each other in a cycle. */
     List<List<Row>> finish(List<Row> rows, int hash) {
-        boolean isEmpty = Requests.await(() -> sharding.count(type, TIMEOUT)) == 0;
+        boolean isEmpty = requests.await(() -> sharding.count(type, TIMEOUT)) == 0;
         if (!isEmpty) {
             checkIds(rows.stream().filter(this::isNew).toList(), hash);
         }
@@ -112,10 +112,15 @@ final class ConflictCheck {
     }
 
     private <E, T> void readEach(
-            String activity, List<E> subjects, Function<E, CompletionStage<T>> read, BiConsumer<E, T> onReply) {
+            String activity,
+            List<E> subjects,
+            Function<E, Row> rowOf,
+            Function<E, CompletionStage<T>> read,
+            BiConsumer<E, T> onReply) {
         requests.pipeline(
                 activity,
                 subjects.stream().gather(Gatherers.windowFixed(READS_PER_BATCH)).toList(),
+                rowOf,
                 batch -> StageResults.all(batch.stream().map(read).toList()),
                 (batch, replies) ->
                         IntStream.range(0, batch.size()).forEach(i -> onReply.accept(batch.get(i), replies.get(i))));
@@ -134,13 +139,18 @@ final class ConflictCheck {
     private record Compared(Match match, String problem) {}
 
     private void checkIds(List<Row> rows, int hash) {
-        readEach("Checking ids", rows, row -> compare(type.name(), row.id(), hash, row.cells()), (row, stored) -> {
-            if (stored.match == Match.EQUAL) {
-                unchanged.add(row.id());
-            } else if (stored.match == Match.DIFFERENT) {
-                refuse(row, stored.problem);
-            }
-        });
+        readEach(
+                "Checking ids",
+                rows,
+                row -> row,
+                row -> compare(type.name(), row.id(), hash, row.cells()),
+                (row, stored) -> {
+                    if (stored.match == Match.EQUAL) {
+                        unchanged.add(row.id());
+                    } else if (stored.match == Match.DIFFERENT) {
+                        refuse(row, stored.problem);
+                    }
+                });
     }
 
     private void checkKeys(boolean isEmpty) {
@@ -159,6 +169,7 @@ final class ConflictCheck {
         readEach(
                 "Checking keys",
                 claims,
+                Map.Entry::getValue,
                 claim -> Requests.orRejection(
                         index.lookup(
                                         claim.getKey().constraint,
@@ -193,11 +204,18 @@ final class ConflictCheck {
                         .add(row));
             }
         });
-        readEach("Checking parents", outside, each -> exists(each.getKey()), (each, exists) -> {
-            for (Child child : exists ? List.<Child>of() : each.getValue()) {
-                refuse(child.row, child.field + ": there is no " + each.getKey().type + " " + quote(each.getKey().id));
-            }
-        });
+        readEach(
+                "Checking parents",
+                outside,
+                each -> each.getValue().getFirst().row,
+                each -> exists(each.getKey()),
+                (each, exists) -> {
+                    for (Child child : exists ? List.<Child>of() : each.getValue()) {
+                        refuse(
+                                child.row,
+                                child.field + ": there is no " + each.getKey().type + " " + quote(each.getKey().id));
+                    }
+                });
         return inFile;
     }
 

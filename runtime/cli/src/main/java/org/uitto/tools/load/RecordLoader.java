@@ -26,6 +26,7 @@ import org.uitto.entity.transactions.Pending;
 import org.uitto.entity.transactions.Transactions;
 import org.uitto.entity.transactions.Writes;
 import org.uitto.kryo.KryoSerializable;
+import org.uitto.platform.Platform;
 import org.uitto.replicated.Consistency;
 import org.uitto.tools.sql.SqlFailure;
 import org.uitto.tools.terminal.ProgressBar;
@@ -61,7 +62,7 @@ public final class RecordLoader {
         this.type = RecordBehavior.typeKey(type);
         this.isInSharedLog = isInSharedLog;
         this.refusals = refusals;
-        this.requests = new Requests(progress);
+        this.requests = new Requests(Platform.of(system), progress);
         this.schema = describe();
     }
 
@@ -109,7 +110,11 @@ public final class RecordLoader {
     public List<List<Row>> check(List<Row> rows) {
         ConflictCheck conflicts = new ConflictCheck(sharding, type, requests, refusals);
         requests.pipeline(
-                "Checking", batchesOf(rows.stream().map(List::of).toList()), this::findingsOf, conflicts::add);
+                "Checking",
+                batchesOf(rows.stream().map(List::of).toList()),
+                row -> row,
+                this::findingsOf,
+                conflicts::add);
         List<List<Row>> groups = conflicts.finish(rows, schema.hash());
         unchangedCount = conflicts.unchangedCount();
         for (List<Row> cycle : groups) {
@@ -162,6 +167,7 @@ public final class RecordLoader {
         requests.pipeline(
                 "Writing",
                 batchesOf(groups),
+                row -> row,
                 batch -> isInSharedLog ? together(batch) : separately(batch),
                 this::onWritten);
     }
@@ -193,8 +199,10 @@ public final class RecordLoader {
 
     /** After a change of the leader, a batch may have overtaken that of its parents, which is stored by now. */
     private void onWritten(List<Row> batch, List<StatusReply<Boolean>> first) {
-        List<StatusReply<Boolean>> second = first.isEmpty() ? Requests.await(() -> together(batch)) : first;
-        List<StatusReply<Boolean>> replies = second.isEmpty() ? Requests.await(() -> separately(batch)) : second;
+        List<StatusReply<Boolean>> second =
+                first.isEmpty() ? requests.await(batch.getFirst(), () -> together(batch)) : first;
+        List<StatusReply<Boolean>> replies =
+                second.isEmpty() ? requests.await(batch.getFirst(), () -> separately(batch)) : second;
         for (int i = 0; i < batch.size(); i++) {
             StatusReply<Boolean> each = replies.get(i);
             if (each.isError()) {

@@ -17,17 +17,22 @@ import org.uitto.tools.sql.SqlFailure;
 import org.uitto.tools.terminal.ProgressBar;
 
 /** Sends the requests of a load, and repeats them while the cluster is unavailable. Blocks. */
-record Requests(ProgressBar progress) {
+record Requests(Platform platform, ProgressBar progress) {
     static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration MAX_OUTAGE = Duration.ofMinutes(1);
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
     private static final int MAX_BATCHES_IN_FLIGHT = 4;
 
-    /** Sends several batches at a time, and passes on their replies in order. */
+    /**
+     * Sends several batches at a time, and passes on their replies in order.
+     *
+     * @param rowOf returns the row that an error names if its batch starts with this element
+     */
     <E, T> void pipeline(
             String activity,
             List<List<E>> batches,
+            Function<E, Row> rowOf,
             Function<List<E>, CompletionStage<T>> send,
             BiConsumer<List<E>, T> onReply) {
         long total = batches.stream().mapToLong(List::size).sum();
@@ -38,7 +43,7 @@ record Requests(ProgressBar progress) {
             sentCount += batch.size();
             long count = sentCount;
             inFlight.add(() -> {
-                onReply.accept(batch, await(reply, () -> send.apply(batch)));
+                onReply.accept(batch, await(placeOf(rowOf.apply(batch.getFirst())), reply, () -> send.apply(batch)));
                 progress.show(activity, (double) count / total, count);
             });
             if (inFlight.size() == MAX_BATCHES_IN_FLIGHT) {
@@ -48,21 +53,30 @@ record Requests(ProgressBar progress) {
         inFlight.forEach(Runnable::run);
     }
 
-    static <T> T await(Supplier<CompletionStage<T>> send) {
-        return await(send.get(), send);
+    /** Sends a request that concerns no row. */
+    <T> T await(Supplier<CompletionStage<T>> send) {
+        return await("", send.get(), send);
     }
 
-    private static <T> T await(CompletionStage<T> first, Supplier<CompletionStage<T>> send) {
-        long endNanos = System.nanoTime() + MAX_OUTAGE.toNanos();
+    <T> T await(Row first, Supplier<CompletionStage<T>> send) {
+        return await(placeOf(first), send.get(), send);
+    }
+
+    private static String placeOf(Row row) {
+        return " at line " + row.line();
+    }
+
+    private <T> T await(String place, CompletionStage<T> first, Supplier<CompletionStage<T>> send) {
+        long endNanos = platform.nanoTime() + MAX_OUTAGE.toNanos();
         for (CompletionStage<T> reply = first; ; ) {
             try {
                 return reply.toCompletableFuture().join();
             } catch (CompletionException e) {
                 Throwable cause = StageFailures.causeOf(e);
-                if (!isTemporary(cause) || System.nanoTime() - endNanos > 0) {
-                    throw new SqlFailure("The load has stopped: " + cause.getMessage(), e);
+                if (!isTemporary(cause) || platform.nanoTime() - endNanos > 0) {
+                    throw new SqlFailure("The load has stopped" + place + ": " + cause.getMessage(), e);
                 }
-                Platform.jvm().sleep(RETRY_DELAY);
+                platform.sleep(RETRY_DELAY);
                 reply = send.get();
             }
         }

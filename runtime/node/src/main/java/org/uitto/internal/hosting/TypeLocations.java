@@ -1,8 +1,8 @@
 package org.uitto.internal.hosting;
 
-import java.util.function.Function;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.uitto.internal.census.NodeCensus;
 import org.uitto.log.GroupId;
 import org.uitto.node.Contact;

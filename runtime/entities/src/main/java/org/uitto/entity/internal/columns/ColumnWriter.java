@@ -202,5 +202,4 @@ abstract class ColumnWriter {
             return new Column(name, List.copyOf(types), 0, 0, List.of(keys.describe("key"), values.describe("value")));
         }
     }
-
 }

@@ -33,6 +33,11 @@ import java.util.UUID;
 import java.util.function.Function;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
+import org.uitto.entity.internal.columns.ColumnWriter.Elements;
+import org.uitto.entity.internal.columns.ColumnWriter.Entries;
+import org.uitto.entity.internal.columns.ColumnWriter.Erased;
+import org.uitto.entity.internal.columns.ColumnWriter.Literal;
+import org.uitto.entity.internal.columns.ColumnWriter.Text;
 import org.uitto.entity.internal.json.JsonWriter;
 import org.uitto.kryo.internal.ClassModel;
 import org.uitto.kryo.internal.ClassPathIndex;
@@ -40,11 +45,6 @@ import org.uitto.kryo.internal.DeclaredType;
 import org.uitto.kryo.internal.FieldModel;
 import org.uitto.kryo.internal.ScalaClasses;
 import scala.concurrent.duration.FiniteDuration;
-import org.uitto.entity.internal.columns.ColumnWriter.Elements;
-import org.uitto.entity.internal.columns.ColumnWriter.Entries;
-import org.uitto.entity.internal.columns.ColumnWriter.Erased;
-import org.uitto.entity.internal.columns.ColumnWriter.Literal;
-import org.uitto.entity.internal.columns.ColumnWriter.Text;
 
 /**
  * Selects the {@link ColumnWriter} of a declared type.
@@ -164,7 +164,8 @@ record ColumnWriterFactory(boolean isExact) {
         if (type == Boolean.class) {
             return new Literal(type, List.of("BOOLEAN"));
         } else if (ColumnWriter.INTEGERS.contains(type)) {
-            return new Literal(type, INTEGER_TYPES.subList(ColumnWriter.INTEGERS.indexOf(type), ColumnWriter.INTEGERS.size()));
+            return new Literal(
+                    type, INTEGER_TYPES.subList(ColumnWriter.INTEGERS.indexOf(type), ColumnWriter.INTEGERS.size()));
         } else if (type == Float.class || type == Double.class) {
             return new Literal(type, type == Float.class ? List.of("FLOAT", "DOUBLE") : List.of("DOUBLE"));
         } else if (DECIMALS.contains(type)) {
@@ -174,7 +175,8 @@ record ColumnWriterFactory(boolean isExact) {
                 || type == Date.class
                 || type == OffsetDateTime.class
                 || type == ZonedDateTime.class) {
-            return new TimeWriter(type, isExact, TimeWriter.TIMESTAMP_NS, TimeWriter.TIMESTAMP, Column.INEXACT_TIMESTAMP);
+            return new TimeWriter(
+                    type, isExact, TimeWriter.TIMESTAMP_NS, TimeWriter.TIMESTAMP, Column.INEXACT_TIMESTAMP);
         } else if (type == LocalDate.class) {
             return new TimeWriter(type, isExact, "DATE");
         } else if (type == LocalTime.class) {

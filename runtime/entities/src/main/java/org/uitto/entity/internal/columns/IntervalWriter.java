@@ -38,9 +38,7 @@ final class IntervalWriter extends ColumnWriter {
         } else if (Math.abs(period.toTotalMonths()) > Integer.MAX_VALUE) {
             types.clear();
         }
-        return (isExact
-                        ? period.getYears() + " years " + period.getMonths()
-                        : String.valueOf(period.toTotalMonths()))
+        return (isExact ? period.getYears() + " years " + period.getMonths() : String.valueOf(period.toTotalMonths()))
                 + " months " + period.get(ChronoUnit.DAYS) + " days";
     }
 

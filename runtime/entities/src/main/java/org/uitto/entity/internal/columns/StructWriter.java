@@ -9,8 +9,7 @@ import org.uitto.entity.internal.json.JsonWriter;
 /** Writes an object with named fields. */
 final class StructWriter extends ColumnWriter {
     /** @param prefix the JSON before its value */
-    private record Field(
-            String name, String prefix, Function<Object, @Nullable Object> getter, ColumnWriter writer) {}
+    private record Field(String name, String prefix, Function<Object, @Nullable Object> getter, ColumnWriter writer) {}
 
     private final Class<?> exactClass;
     private final List<Field> fields = new ArrayList<>();

@@ -10,6 +10,7 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -32,8 +33,6 @@ public record RecordField(
         @Nullable Object absent) {
     /** Kryo has another encoding for ASCII of up to 32 characters. */
     private static final int MIN_LONG_TEXT = 64;
-
-    private static final int MAX_LENGTH_BYTES = 5;
 
     private static final Map<Class<?>, Object> EMPTY = Map.of(
             Optional.class,
@@ -133,27 +132,16 @@ public record RecordField(
     }
 
     /** Writes the bytes of {@link Output#writeString}, which copies a long text one character at a time. */
-    @SuppressWarnings("deprecation") // No other method copies to an existing array. It is exact for ASCII.
     static void writeString(Output output, @Nullable String text) {
-        if (text != null
-                && text.length() >= MIN_LONG_TEXT
-                && text.length() <= output.getBuffer().length - output.position() - MAX_LENGTH_BYTES
-                && output.getClass() == Output.class // The others cannot set their position.
-                && isAscii(text)) {
-            output.writeVarIntFlag(true, text.length() + 1, true);
-            text.getBytes(0, text.length(), output.getBuffer(), output.position());
-            output.setPosition(output.position() + text.length());
-        } else {
-            output.writeString(text);
+        if (text != null && text.length() >= MIN_LONG_TEXT) {
+            byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
+            if (new String(bytes, StandardCharsets.ISO_8859_1).equals(text)) {
+                output.writeVarIntFlag(true, bytes.length + 1, true);
+                output.writeBytes(bytes);
+                return;
+            }
         }
-    }
-
-    private static boolean isAscii(String text) {
-        int bits = 0;
-        for (int i = 0; i < text.length(); i++) {
-            bits |= text.charAt(i);
-        }
-        return bits <= Byte.MAX_VALUE;
+        output.writeString(text);
     }
 
     public @Nullable Object read(Kryo kryo, Input input) {

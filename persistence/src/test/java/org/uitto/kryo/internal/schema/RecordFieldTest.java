@@ -14,13 +14,11 @@ class RecordFieldTest {
                 String text = "a".repeat(length) + end;
                 Output expected = new Output(16, -1);
                 expected.writeString(text);
-                for (int capacity : List.of(16, length + 1, length + 5, length + 6, 20_000)) {
-                    Output actual = new Output(capacity, -1);
+                Output actual = new Output(16, -1);
 
-                    RecordField.writeString(actual, text);
+                RecordField.writeString(actual, text);
 
-                    assertArrayEquals(expected.toBytes(), actual.toBytes(), text);
-                }
+                assertArrayEquals(expected.toBytes(), actual.toBytes(), text);
             }
         }
     }

@@ -52,6 +52,7 @@ import org.uitto.replicated.internal.behavior.StateReplacement;
 import org.uitto.replicated.internal.behavior.StoredFormAdapter;
 import org.uitto.replicated.internal.codec.EventAndStateRoundTripCheck;
 import org.uitto.replicated.internal.codec.NumberedEvent;
+import org.uitto.replicated.internal.codec.PausePoint;
 import org.uitto.replicated.internal.codec.SerializedEvent;
 import org.uitto.replicated.internal.copy.Immutability;
 import org.uitto.replicated.internal.effect.Decider;
@@ -370,6 +371,7 @@ class ArchitectureTest {
                             ProxyInput.GetLocalToken.class,
                             ProxyInput.LocalToken.class,
                             HeapMonitor.class,
+                            PausePoint.class,
                             SlicesMovedException.class,
                             CommandTracer.class))));
 

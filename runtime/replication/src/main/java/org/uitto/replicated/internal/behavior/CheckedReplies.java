@@ -24,7 +24,6 @@ import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.SerializerBindings;
 import org.uitto.kryo.internal.release.ReadMode;
 import org.uitto.replicated.ReplicationException;
-import org.uitto.replicated.internal.compatibility.OlderPeers;
 import org.uitto.replicated.internal.protocol.ErrorCode;
 import org.uitto.replicated.internal.protocol.ReplyTargets;
 
@@ -68,8 +67,8 @@ public final class CheckedReplies implements Extension {
     }
 
     /** Records the version of the actor system that has sent commands through a remote {@code proxy}. */
-    public void onCommandsFrom(ActorRef<?> proxy) {
-        Recipient recipient = OlderPeers.readsEnvelopes(proxy) ? Recipient.READS_ENVELOPES : Recipient.OLDER;
+    public void onCommandsFrom(ActorRef<?> proxy, boolean readsEnvelopes) {
+        Recipient recipient = readsEnvelopes ? Recipient.READS_ENVELOPES : Recipient.OLDER;
         Address address = proxy.path().address();
         if (systems.get(address) != recipient) {
             if (systems.size() >= MAX_SYSTEMS) {

@@ -11,7 +11,6 @@ import org.uitto.kryo.AskHome;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.log.GroupId;
 import org.uitto.log.NodeId;
-import org.uitto.replicated.internal.behavior.CheckedReplies;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.protocol.CommandTraceContexts;
@@ -105,7 +104,6 @@ final class CommandBatchHandler<Command, Event, State> {
 
     /** Deserializes commands. An unreadable one is replaced by its {@link CodecException}. */
     private LocalCommands decode(CommandBatch batch, SerializedCommands serialized) {
-        CheckedReplies.get(codec.system()).onCommandsFrom(batch.proxy());
         Input input = new Input(serialized.bytes().toArrayUnsafe());
         try {
             input.setPosition(codec.positionAfter(input, serialized.count()));

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 import org.uitto.failure.internal.ApplicationExceptionPolicy;
 import org.uitto.kryo.AskHome;
 import org.uitto.kryo.ClassShapes;
-import org.uitto.replicated.internal.behavior.CheckedReplies;
 import org.uitto.replicated.internal.behavior.SlicesMovedException;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
@@ -203,7 +202,6 @@ final class WaitingReads<Command, Event, State> {
         if (batch.payload() instanceof LocalCommands local) {
             return local.commands();
         }
-        CheckedReplies.get(codec.system()).onCommandsFrom(batch.proxy());
         SerializedCommands serialized = (SerializedCommands) batch.payload();
         Input input = new Input(serialized.bytes().toArrayUnsafe());
         try {

@@ -5,10 +5,12 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.util.ByteString;
 import org.uitto.kryo.ActorRefSerializer;
 import org.uitto.kryo.KryoLimits;
 import org.uitto.log.store.LogLayout;
+import org.uitto.replicated.internal.behavior.CheckedReplies;
 import org.uitto.replicated.internal.compatibility.OlderPeers;
 import org.uitto.replicated.internal.compatibility.PaddedNumber;
 import org.uitto.replicated.internal.protocol.ErrorCode;
@@ -62,7 +64,7 @@ final class BatchCodec {
     }
 
     static ReplicaInput readCommands(Input input, ActorRefSerializer refs, KryoLimits limits) {
-        var proxy = refs.<ProxyInput>readRef(input);
+        var proxy = readProxy(input, refs);
         long session = input.readVarLong(true);
         long term = input.readVarLong(true);
         PaddedNumber attempt = PaddedNumber.read(input);
@@ -96,7 +98,7 @@ final class BatchCodec {
     }
 
     static ReadBatch readReads(Input input, ActorRefSerializer refs, KryoLimits limits) {
-        var proxy = refs.<ProxyInput>readRef(input);
+        var proxy = readProxy(input, refs);
         PaddedNumber attempt = PaddedNumber.read(input);
         PaddedNumber first = PaddedNumber.read(input);
         return new ReadBatch(
@@ -107,6 +109,13 @@ final class BatchCodec {
                 readPayload(input, limits),
                 attempt.flag(),
                 first.flag());
+    }
+
+    /** Also records the form in which the proxy's actor system gets direct replies. */
+    private static ActorRef<ProxyInput> readProxy(Input input, ActorRefSerializer refs) {
+        ActorRef<ProxyInput> proxy = refs.readRef(input);
+        CheckedReplies.get(refs.system()).onCommandsFrom(proxy, OlderPeers.readsEnvelopes(proxy));
+        return proxy;
     }
 
     private static void writePayload(Output output, CommandPayload payload) {

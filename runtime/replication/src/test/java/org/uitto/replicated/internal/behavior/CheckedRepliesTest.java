@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.replicated.ReplicationException;
 import org.uitto.replicated.internal.behavior.CheckedReplies.Envelope;
-import org.uitto.replicated.internal.compatibility.OlderPeers;
 
 class CheckedRepliesTest {
     private static final ActorTestKit KIT =
@@ -48,12 +47,12 @@ class CheckedRepliesTest {
         ActorRef<Object> actor = ref("client", "user/actor");
         assertEquals(List.of(paid), replies.formsOf(paid, actor));
 
-        replies.onCommandsFrom(ref("client", "system/p" + OlderPeers.LATEST_SUFFIX));
+        replies.onCommandsFrom(ref("client", "system/proxy"), true);
         assertEquals(List.of(new Envelope(paid, false)), replies.formsOf(paid, actor));
         assertEquals(List.of("text"), replies.formsOf("text", actor));
         assertEquals(List.of(paid), replies.formsOf(paid, ref("other", "user/actor")));
 
-        replies.onCommandsFrom(ref("client", "system/p" + OlderPeers.NAME_SUFFIX));
+        replies.onCommandsFrom(ref("client", "system/proxy"), false);
         replies.onStashedCommandFrom(ref("client", "temp/ask"));
         assertEquals(List.of(paid), replies.formsOf(paid, ref("client", "temp/ask")));
     }

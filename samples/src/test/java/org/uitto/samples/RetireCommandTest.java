@@ -3,6 +3,7 @@ package org.uitto.samples;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.internal.testing.Waiting.waitAtMost;
 import static org.uitto.samples.ErasurePageTest.assertRuns;
 import static org.uitto.samples.ErasurePageTest.move;
@@ -16,10 +17,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.uitto.Raft;
 import org.uitto.entity.ClusterSharding;
 import org.uitto.entity.Entity;
 import org.uitto.internal.testing.OneNode;
@@ -83,6 +87,24 @@ class RetireCommandTest {
             assertEquals(
                     1,
                     sharding.count(Customer.KEY, TIMEOUT).toCompletableFuture().join());
+        }
+    }
+
+    @Test
+    void statusFailsAndSuggestsNoRetirementWhileTheNodeIsStarting() throws IOException {
+        NodeInThisProcess stopped = start("");
+        stopped.close();
+        var system = ActorSystem.<Void>create(
+                Behaviors.empty(), "uitto", stopped.system().settings().config());
+        try (NodeInThisProcess starting = new NodeInThisProcess(system, stopped.client())) {
+            Raft.get(system);
+
+            CommandRun status = CommandRun.of(
+                    "status", "--timeout", "60", "--config", starting.client().toString());
+
+            assertEquals(1, status.exitCode(), status::toString);
+            assertTrue(status.out().contains("No responding node has started a group"), status::toString);
+            assertFalse(status.out().contains("retire"), status::toString);
         }
     }
 

@@ -158,7 +158,9 @@ class GettingStartedTest {
             for (String node : List.of("a", "b", "c")) {
                 String settings = shown.replaceAll("10\\.0\\.0\\.(\\d):7351", "127.0.0.1:735$1")
                         .replace("node = a", "node = " + node)
-                        .replace("/var/lib/uitto/data", folder.resolve("shop-" + node).toString());
+                        .replace(
+                                "/var/lib/uitto/data",
+                                folder.resolve("shop-" + node).toString());
                 Path file = Files.writeString(folder.resolve(node + ".conf"), tutorial.withFreePorts(settings));
                 String main = node.equals("c") ? "com.example.Transfers" : "com.example.Node";
                 nodes.add(start(

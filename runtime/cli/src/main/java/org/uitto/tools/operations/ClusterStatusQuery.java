@@ -105,6 +105,11 @@ final class ClusterStatusQuery {
                 .collect(Collectors.toSet());
     }
 
+    /** Returns whether nodes have replied to the last sample, but none of them has started a group. */
+    boolean foundOnlyStartingNodes() {
+        return !latest.responsive().isEmpty() && latest.started().isEmpty();
+    }
+
     /** Describes the entity types and actors that the last sample has found stored, and that no node runs. */
     List<String> storedOnlyWarnings() {
         return latest.storedOnly().stream()

@@ -134,8 +134,8 @@ record ClusterView(
     }
 
     /**
-     * Reclassifies unresponsive non-members as stale contacts, provided that every group has a leader to report its
-     * members.
+     * Reclassifies unresponsive non-members as stale contacts, provided that there are groups, and each has a leader to
+     * report its members.
      */
     ClusterView withStaleContacts() {
         Set<String> members = new TreeSet<>();
@@ -150,7 +150,7 @@ record ClusterView(
                     .forEach((_, member) -> member.contact().ifPresent(members::add));
         }
         SortedSet<String> missed = new TreeSet<>(unresponsive);
-        missed.removeIf(contact -> !replies.isEmpty() && !members.contains(contact));
+        missed.removeIf(contact -> !groups().isEmpty() && !members.contains(contact));
         SortedSet<String> others = new TreeSet<>(unresponsive);
         others.removeAll(missed);
         return new ClusterView(replies, missed, others);

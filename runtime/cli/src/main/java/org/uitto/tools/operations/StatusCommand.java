@@ -111,7 +111,11 @@ public final class StatusCommand implements Callable<Integer> {
             all.notFoundMessage(group).ifPresent(problems::add);
         }
         List<String> warnings = warnings(raft, view);
-        warnings.addAll(query.storedOnlyWarnings());
+        if (query.foundOnlyStartingNodes()) {
+            problems.add("No responding node has started a group. If the nodes are starting, repeat the command.");
+        } else {
+            warnings.addAll(query.storedOnlyWarnings());
+        }
         warnings.addAll(placementWarnings(raft, view, cluster.timeout()));
         warnings.addAll(MessagesCommand.callWarnings(raft, view, cluster.timeout()));
         Optional<BackupStatus> backups = raft.operations()

@@ -46,6 +46,16 @@ class TopPollerTest {
     }
 
     @Test
+    void aContactPointIsNotStaleWhileNoGroupReportsItsMembers() {
+        ClusterView view = new ClusterStatusQuery(List.of("away:1", "there:2"), this::ask)
+                .sample(_ -> LONG)
+                .view();
+
+        assertEquals(List.of("The node at away:1 does not respond."), view.problems());
+        assertEquals(List.of(), view.advice());
+    }
+
+    @Test
     void findsMembersAfterAllContactPointsAreGone() {
         Set<String> up = new HashSet<>(Set.of("one:1", "two:2"));
         NodeStatus status =

@@ -225,7 +225,7 @@ class WholeValuesTest {
         }
         return switch (channel) {
             case "record", "put", "transaction's put", "transaction's read", "procedure's read", "argument" -> false;
-            case "event stream" -> !change.name().equals("removed");
+            case "state of store", "event stream" -> !change.name().equals("removed");
             default -> true;
         };
     }

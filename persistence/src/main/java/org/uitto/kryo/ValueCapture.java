@@ -4,6 +4,7 @@ import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.Registration;
 import com.esotericsoftware.kryo.io.Input;
 import java.util.IdentityHashMap;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,9 @@ import org.uitto.kryo.internal.schema.RegisteredType;
  * {@code Optional}, an immutable list, an enum constant, or a record that stores its arguments. All these are
  * immutable, so no constructor can change an argument either. The bytes of any other class depend on code that the
  * writer's release may not have had: a serializer, a comparator or a migration.
+ *
+ * <p>The value itself must also have no {@linkplain SerializerBindings delegate}. Kryo writes it within its event all the
+ * same, but on its own it is a payload.
  */
 @InternalApi
 @SuppressWarnings("ReferenceEquality") // Schemas are interned, and a miss only repeats a comparison.
@@ -28,6 +32,7 @@ public final class ValueCapture {
     /** The rule for one class id. */
     private static final class Rule {
         final boolean isStable;
+        final boolean mayBeDelegated;
         final @Nullable ClassSchema schema;
         final SchemaCollector.Handle handle;
 
@@ -35,7 +40,8 @@ public final class ValueCapture {
         @Nullable
         ClassShapes matched;
 
-        Rule(boolean isStable, @Nullable ClassSchema schema) {
+        Rule(boolean isStable, boolean mayBeDelegated, @Nullable ClassSchema schema) {
+            this.mayBeDelegated = mayBeDelegated;
             this.isStable = isStable;
             this.schema = schema;
             this.handle = new SchemaCollector.Handle(schema);
@@ -106,17 +112,19 @@ public final class ValueCapture {
                 start = position;
                 kryo.collector().begin();
             }
-            collect(registration, schemas);
+            collect(registration, schemas, number == depth);
         }
     }
 
-    private void collect(Registration registration, ClassShapes schemas) {
+    private void collect(Registration registration, ClassShapes schemas, boolean isPayload) {
         Rule rule = rules.get(registration);
         if (rule == null) {
             rule = ruleFor(registration);
             rules.put(registration, rule);
         }
-        if (rule.matched == schemas
+        if (isPayload && rule.mayBeDelegated) {
+            cancel();
+        } else if (rule.matched == schemas
                 || (rule.isStable && (rule.schema == null || rule.schema.equals(schemas.find(registration.getId()))))) {
             rule.matched = schemas;
             kryo.collector().collect(rule.handle);
@@ -134,6 +142,7 @@ public final class ValueCapture {
                     (serializer instanceof LeafValueSerializer && !type.isArray())
                             || type == Optional.class
                             || id == BuiltInTypes.IMMUTABLE_LIST_ID,
+                    type == Optional.class, // That depends on its content.
                     null);
         }
         return new Rule(
@@ -141,6 +150,7 @@ public final class ValueCapture {
                         && id == kryo.schemas().idOf(type)
                         && (serializer instanceof EnumByNameSerializer
                                 || (serializer instanceof RecordSerializer && !ClassVersions.mayMigrate(type))),
+                Objects.requireNonNull(kryo.codec()).bindings().delegateOf(type) != null,
                 kryo.schemas().local(id));
     }
 }

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,8 @@ import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.Key;
 import org.uitto.entity.View;
 import org.uitto.entity.ViewRow;
+import org.uitto.entity.transactions.Procedure;
+import org.uitto.entity.transactions.Transaction;
 import org.uitto.internal.testing.Seeds;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.replicated.ReplicationException;
@@ -48,6 +51,25 @@ class RecordsSimulationTest {
     private static final List<String> IDS = List.of("a", "b", "c");
 
     record Note(String text) implements KryoSerializable {}
+
+    /** Returns whether the rows are those of the records, which may be uncommitted. Then it writes, and may fail. */
+    record CompareAndWrite(String id, int number) implements Procedure<Boolean> {
+        @Override
+        public Boolean run(Transaction tx) {
+            boolean isEqual = tx.all(KEY)
+                    .equals(tx.rows(tx.query(ALL)).stream()
+                            .collect(Collectors.toMap(ViewRow::entityId, ViewRow::value)));
+            if (number % 4 == 0) {
+                tx.delete(KEY, id);
+            } else {
+                tx.put(KEY, id, new Note("number " + number));
+            }
+            if (number % 5 == 0) {
+                throw new IllegalArgumentException("Refused");
+            }
+            return isEqual;
+        }
+    }
 
     private enum Kind {
         CREATE,
@@ -115,6 +137,44 @@ class RecordsSimulationTest {
                 .check(this::script);
 
         assertTrue(outcomes.containsAll(Set.of(Outcome.OK, Outcome.UNKNOWN)), outcomes::toString);
+    }
+
+    @Test
+    void replicasStoreTheSameBytesOfARecordThatIsBoundToJackson() {
+        EntityTestKit.of(Entity.of(KEY, context -> new RecordBehavior<Note>(context) {}))
+                .config(ConfigFactory.parseString(
+                        "pekko.actor.serialization-bindings.\"" + Note.class.getName() + "\" = jackson-json"))
+                .seeds(1, 1)
+                .check(run -> {
+                    run.await(run.records(KEY).put("a", new Note("tea")));
+                    run.settle(); // Compares the replicas.
+
+                    assertEquals(
+                            Optional.of(new Note("tea")),
+                            run.await(run.records(KEY).get("a")));
+                });
+    }
+
+    /** A leader's commit adopts the rows that it has computed for a query. */
+    @Test
+    void rowsOfUncommittedWritesMatchTheirRecordsUnderFaults() {
+        Set<Boolean> results = new HashSet<>();
+        EntityTestKit.of(Entity.of(KEY, context -> new RecordBehavior<Note>(context) {})
+                        .withViews(ALL))
+                .faults(Faults.random())
+                .seeds(1, Seeds.count(1, 10))
+                .check(run -> {
+                    for (int number = 0; number < 120; number++) {
+                        String id = IDS.get(run.random().below(IDS.size()));
+                        run.transactions().call(new CompareAndWrite(id, number)).thenAccept(results::add);
+                        run.runFor(
+                                Duration.ofMillis(number % 4 == 3 ? run.random().below(600) : number % 2));
+                    }
+                    run.settle();
+                    results.add(run.call(new CompareAndWrite("a", 1)));
+                });
+
+        assertEquals(Set.of(true), results);
     }
 
     /** The laboratory's model has too few rows for an offset that the replicas evaluate. */

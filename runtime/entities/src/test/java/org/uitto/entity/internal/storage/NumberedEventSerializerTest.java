@@ -50,6 +50,9 @@ class NumberedEventSerializerTest {
         SMALL
     }
 
+    /** It has a Kryo id, but is bound to Jackson. */
+    record Bound(String text) implements KryoSerializable {}
+
     // Two releases of four classes.
     record Point(int x, int y) implements KryoSerializable {}
 
@@ -99,10 +102,12 @@ class NumberedEventSerializerTest {
             new Line(-1, "long ".repeat(30), Optional.of(new Line(2, "\u20ac", Optional.empty()))),
             new Box(List.of(new Line(1, "", Optional.empty()), Size.SMALL, 7L, "text", List.of())),
             new Box(List.of(Instant.ofEpochSecond(1, 2), new BigDecimal("1.50"), new UUID(1, 2))),
+            new Box(new Bound("only a payload is delegated")),
             new Box(new Changed<>(Optional.of(new Box(1)))));
 
     private static ActorSystem<Void> start(Class<?>... classes) {
         StringBuilder settings = new StringBuilder("uitto.kryo.limits.max-depth = " + MAX_DEPTH + "\n");
+        settings.append("pekko.actor.serialization-bindings.\"%s\" = jackson-json\n".formatted(Bound.class.getName()));
         for (int i = 0; i < classes.length; i++) {
             settings.append("uitto.kryo.registrations.\"%s\" = %s\n".formatted(classes[i].getName(), 3000 + i));
         }
@@ -174,6 +179,14 @@ class NumberedEventSerializerTest {
         assertSerializedAgain(new Box(new Name(" a ")), new Box(new StrippedName("a")));
         assertSerializedAgain(
                 new Words(new ArrayList<>(List.of("b", "a"))), new SortedWords(new ArrayList<>(List.of("a", "b"))));
+    }
+
+    @Test
+    void keepsNoBytesOfAValueThatAnotherSerializerStores() throws Exception {
+        for (Object value : List.of(new Bound("a"), Optional.of(new Bound("a")))) {
+            assertTrue(KryoCodec.get(FOLLOWER).rest(value).isDelegated());
+            assertSerializedAgain(value, value);
+        }
     }
 
     @Test

@@ -1,6 +1,8 @@
 package org.uitto.journal.segment;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -96,6 +99,48 @@ final class SegmentGrowthTest {
 
             disk.capacity(100 * MIB);
             write(store, 1, EVENT_BYTES);
+            assertHasAcknowledged(store);
+        }
+    }
+
+    @Test
+    void aScrubLeavesNoDeletedBytesInSegmentsOfAnySize() throws IOException {
+        SimulatedDirectory disk = new SimulatedDirectory();
+        byte[] secret = "a deleted event".getBytes(ISO_8859_1);
+        try (SegmentStore store = open(disk)) {
+            for (int round = 1; round <= 3; round++) {
+                store.append(new EventWrite("secret", round, round, List.of(secret)));
+                write(store, 4, EVENT_BYTES);
+                store.delete("secret", round);
+                store.commit();
+                CompletableFuture<Void> done = new CompletableFuture<>();
+
+                store.scrub(done);
+                while (!done.isDone()) {
+                    store.clean();
+                    store.commit();
+                }
+
+                done.join();
+                for (String name : disk.list()) {
+                    assertFalse(new String(disk.get(name), ISO_8859_1).contains("a deleted event"), name);
+                }
+                assertHasAcknowledged(store);
+            }
+        }
+    }
+
+    @Test
+    void opensWithASettingThatIsSmallerThanItsSegments() throws IOException {
+        SimulatedDirectory disk = new SimulatedDirectory();
+        try (SegmentStore store = open(disk)) {
+            write(store, 5, EVENT_BYTES);
+        }
+        StoreSettings smaller = new StoreSettings("", new UUID(1, 2), MIB / 2, 0);
+
+        try (SegmentStore store = SegmentStore.open(disk, smaller, Runnable::run, warnings::add)) {
+            write(store, 8, EVENT_BYTES);
+
             assertHasAcknowledged(store);
         }
     }

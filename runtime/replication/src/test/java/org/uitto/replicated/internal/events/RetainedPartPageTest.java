@@ -10,6 +10,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
@@ -91,6 +93,36 @@ class RetainedPartPageTest {
         assertEquals(PartPages.select(all, KEPT, 1, codec), PartPages.select(page, KEPT, 1, codec));
         assertEquals(52, PartPages.select(page, other, 1, codec).firstIndex());
         assertEquals(54, PartPages.select(page, PLAIN, 1, codec).firstIndex());
+    }
+
+    @Test
+    void noRetainedEventIsLostAndNoGapIsHiddenWhereverAPageEnds() throws CodecException {
+        List<String> parts = List.of(KEPT, PLAIN, PLAIN + "er", "entities-Rare");
+        Random random = new Random(1);
+        List<List<String>> commands = Stream.generate(() -> random.ints(random.nextInt(4), 0, 7)
+                        .mapToObj(number -> parts.get(number / 2))
+                        .toList())
+                .limit(40)
+                .toList();
+        EventPage all = EventPageCodec.page(1, entries(1, commands).batches(), Map.of(), codec, Integer.MAX_VALUE);
+
+        for (int maxBytes : List.of(1, 100, 200, 500)) {
+            RetainedPartPage retained = new RetainedPartPage(KEPT::equals, codec);
+            for (int count = 0; count < commands.size(); count = (int) retained.lastIndex()) {
+                assertTrue(
+                        retained.add(entries(count + 1, commands.subList(count, commands.size())), Map.of(), maxBytes));
+            }
+            EventPage page = retained.build();
+
+            assertEquals(PartPages.select(all, KEPT, 1, codec), PartPages.select(page, KEPT, 1, codec));
+            for (String part : parts.subList(1, parts.size())) {
+                int last = commands.stream()
+                        .map(each -> each.contains(part))
+                        .toList()
+                        .lastIndexOf(true);
+                assertEquals(last + 2, PartPages.select(page, part, 1, codec).firstIndex(), part);
+            }
+        }
     }
 
     @Test

@@ -2,11 +2,14 @@ package org.uitto.entity.internal.view.index;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import com.typesafe.config.ConfigFactory;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,6 +22,7 @@ import org.uitto.entity.Key;
 import org.uitto.entity.View;
 import org.uitto.entity.internal.storage.EntityRecord;
 import org.uitto.entity.internal.storage.EntityTable;
+import org.uitto.entity.internal.view.EntityRows;
 import org.uitto.entity.internal.view.ViewFunctions;
 import org.uitto.entity.internal.view.ViewKeys;
 import org.uitto.entity.internal.view.index.ViewChecksums.Served;
@@ -112,6 +116,40 @@ class ViewChecksumsTest {
         assertEquals(1, callsFor(changed, post));
         assertEquals(1, callsFor(unordered, unordered));
         assertEquals(1, callsFor(STATE, STATE), "Jackson serializes it");
+    }
+
+    @Test
+    void servedRowsAreNotUsedOnceAValueOfALossyClassHasReplacedOneWithEqualRows() throws KryoSerializationException {
+        View<Object, Object> view = View.of(KEY, "all", 1, (id, _) -> List.of(View.row(Key.of(id), "same")));
+        ViewFunctions functions = new ViewFunctions(List.of(view), CODEC, _ -> new Article());
+        Labels unordered = new Labels(Set.of("a"));
+        ViewRows.Editor editor = new ViewRows.Editor(ViewRows.EMPTY, false);
+
+        for (Object value : List.of(new Line("a"), unordered)) {
+            editor.put(0, "a", functions.rowsOfRecord("a", value.getClass(), function -> function.apply(value)));
+        }
+
+        EntityRows served = Objects.requireNonNull(editor.result().byEntity().find(0, "a"));
+        assertFalse(served.standsFor(CODEC.rest(unordered), CODEC));
+    }
+
+    @Test
+    void servedRowsOfAnotherFunctionShowAsADifference() throws KryoSerializationException {
+        Line line = new Line("a");
+        EntityTable table = tableOf(new EntityRecord(CODEC.rest(line), 1));
+        List<byte[]> checksums = new ArrayList<>();
+        for (int part : List.of(1, 2)) {
+            View<Object, Object> view = View.of(KEY, "all", 1, (_, state) -> List.of(View.row(Key.of(part), state)));
+            ViewFunctions functions = new ViewFunctions(List.of(view), CODEC, _ -> new Article());
+            ViewRows.Editor rows = new ViewRows.Editor(ViewRows.EMPTY, false);
+            rows.put(KEY.sliceOf("a"), "a", functions.rowsOfRecord("a", Line.class, function -> function.apply(line)));
+            checksums.add(new ViewChecksums(CODEC).of(table, functions, () -> new Served(table, rows.result())));
+        }
+
+        assertEquals(
+                1,
+                ViewChecksums.differing(checksums.getFirst(), checksums.getLast())
+                        .size());
     }
 
     @Test

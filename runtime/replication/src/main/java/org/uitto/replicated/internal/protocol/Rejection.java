@@ -18,6 +18,15 @@ public record Rejection(ErrorCode code, String message) {
                 String.valueOf(failure.getMessage()));
     }
 
+    /** Creates the rejection for a request that the replica cannot deserialize. Its sender usually has a newer release. */
+    public static Rejection ofUnreadableRequest(CodecException failure) {
+        Rejection cause = of(failure);
+        return new Rejection(
+                cause.code,
+                "The request had no effect, because the replica cannot read it. If a rollout is in progress, finish it, and repeat the request. Otherwise: "
+                        + cause.message);
+    }
+
     /** Creates the rejection for a unique constraint. Its name is the first quoted text of the message, which is part of the protocol. */
     public static Rejection duplicateKey(String constraint, String details) {
         return new Rejection(

@@ -220,7 +220,10 @@ final class WaitingReads<Command, Event, State> {
             long number = batch.firstNumber();
             for (Object command : read.commands()) {
                 CommandResult result = command instanceof CodecException unreadable
-                        ? rejected(batch, number, String.valueOf(unreadable.getMessage()))
+                        ? rejected(
+                                batch,
+                                number,
+                                Rejection.ofUnreadableRequest(unreadable).message())
                         : serve(batch, number, command);
                 if (result != null) {
                     replies.add(batch.proxy(), result);

@@ -314,7 +314,7 @@ public final class SharedStateMachine implements StateMachine<Object, Object, Sh
                     runners.isStarting(command.part()) ? ErrorCode.PART_STARTING : ErrorCode.PART_UNAVAILABLE,
                     "The request had no effect. " + runners.problemOf(command.part(), state)));
         } else if (command.value() instanceof CodecException unreadable) {
-            throw new RejectionException(Rejection.of(unreadable));
+            throw new RejectionException(Rejection.ofUnreadableRequest(unreadable));
         }
         return runner;
     }

@@ -413,7 +413,7 @@ public final class LeaderTermState<Command, Event, State> {
             replies.add(origin.proxy(), fenced);
             return true; // Likewise.
         } else if (!mustWait && unwrapIfRunning(command) instanceof CodecException unreadable) {
-            proposer.reject(session, origin, null, Rejection.of(unreadable));
+            proposer.reject(session, origin, null, Rejection.ofUnreadableRequest(unreadable));
         } else if (!mustWait
                 && setup.dispute().get().isPresent()
                 && !machine.isAllowedInDispute(proposer.speculative, command, false)) {

@@ -50,6 +50,11 @@ class ClassesOfVersion08Test {
             payment { id = bert, count = 500 }
             """;
 
+    private static final String JACKSON = """
+            pekko.actor.serialization-bindings."%s" = jackson-json
+            uitto.kryo.prefer-bindings = on
+            """.formatted(Json.class.getName());
+
     private final int port = PortAllocator.next();
     private String cluster = "uitto.members.a = \"127.0.0.1:" + port + "\"\n";
 
@@ -122,6 +127,49 @@ class ClassesOfVersion08Test {
     }
 
     @Test
+    void aClassThatHasChangedSinceTheLastEventKeepsNoNodeUnready() throws Exception {
+        int other = addSecondMember();
+        try (ReleasedProcess old = startOld(settings(WithoutFee.class))) {
+            run(settings("b", other, WithoutFee.class), _ -> old.awaitOutput(PaymentNode.REPLY));
+        }
+        String changed = settings("b", other, WithFee.class);
+
+        try (ReleasedProcess _ =
+                new ReleasedProcess(folder, ReleasedJar.path(8), PaymentNode.class, settings(WithFee.class))) {
+            run(changed, node -> PaymentNode.pay(node, 0));
+            run(changed, node -> {
+                assertEquals("WithFee[net=5, fee=0]", PaymentNode.pay(node, 0));
+                waitAtMost(TIMEOUT).until(() -> reasons(node), List::isEmpty);
+            });
+        }
+    }
+
+    @Test
+    void version08FollowsALeaderThatLogsJacksonSignatures() throws Exception {
+        int other = addSecondMember();
+        try (ReleasedProcess old = new ReleasedProcess(
+                folder, classPathWithJackson(), PaymentNode.class, settings(Json.class) + JACKSON, "5")) {
+            run(settings("b", other, Json.class) + JACKSON, node -> {
+                old.awaitOutput(PaymentNode.REPLY);
+                elect(node, "b");
+                PaymentNode.pay(node, 6);
+                elect(node, "a");
+                assertEquals("Json[net=6, fee=3]", PaymentNode.pay(node, 0));
+                assertEquals("Json[net=7, fee=3]", PaymentNode.pay(node, 7));
+                waitAtMost(TIMEOUT).until(() -> reasons(node), List::isEmpty);
+            });
+        }
+    }
+
+    private static String classPathWithJackson() throws Exception {
+        return Stream.concat(
+                        Stream.of(ReleasedJar.path(8)),
+                        Stream.of(System.getProperty("java.class.path", "").split(File.pathSeparator))
+                                .filter(entry -> entry.matches(".*(jackson|paranamer|lz4)[^/]*\\.jar")))
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    @Test
     void anUndeclaredMigrationStaysAcceptedAfterTheUpgrade() throws Exception {
         cluster += "uitto.entities.shared-log = main\n";
         runOld(WithFee.class, "");
@@ -169,14 +217,9 @@ class ClassesOfVersion08Test {
 
     @Test
     void version08ReadsTheJacksonRepliesAndDataOfThisVersion() throws Exception {
-        String binding = "pekko.actor.serialization-bindings.\"" + Json.class.getName() + "\" = jackson-json\n";
-        String own = settings(Json.class) + binding + "uitto.kryo.prefer-bindings = on";
-        String classPath = Stream.concat(
-                        Stream.of(ReleasedJar.path(8)),
-                        Stream.of(System.getProperty("java.class.path", "").split(File.pathSeparator))
-                                .filter(entry -> entry.matches(".*(jackson|paranamer|lz4)[^/]*\\.jar")))
-                .collect(Collectors.joining(File.pathSeparator));
-        String client = PaymentNode.settings(0) + binding + "uitto.contact-points = [\"127.0.0.1:" + port + "\"]";
+        String own = settings(Json.class) + JACKSON;
+        String classPath = classPathWithJackson();
+        String client = PaymentNode.settings(0) + JACKSON + "uitto.contact-points = [\"127.0.0.1:" + port + "\"]";
         try (ReleasedProcess old = new ReleasedProcess(folder, classPath, PaymentNode.class, own, "5")) {
             old.awaitOutput(PaymentNode.REPLY);
             old.stop();

@@ -52,8 +52,8 @@ public interface AppliedState<State> {
     /** Returns the schemas of the events in the term of {@link #index()}. */
     PerTermEventSchemas schemas();
 
-    /** Returns the schemas of the events in the log, by term. */
-    Map<Long, ClassShapes> schemasByTerm();
+    /** Returns the schemas of the latest term with events, unless that had ended before this replica started. */
+    ClassShapes recentSchemas();
 
     /** Returns a copy of the schemas of the restored snapshot and of the applied events. */
     Set<ClassSchema> storedSchemas();

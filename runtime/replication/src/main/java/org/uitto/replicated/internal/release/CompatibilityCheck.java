@@ -1,7 +1,6 @@
 package org.uitto.replicated.internal.release;
 
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.internal.release.ClassVersions;
@@ -153,15 +152,12 @@ final class CompatibilityCheck {
                 changedFields());
     }
 
-    /** The latest leader that has logged an event shows which classes the nodes of Uitto 0.8 have. A snapshot may be this node's own. */
+    /** A recent leader's events show which classes the nodes of Uitto 0.8 have. Those of an idle group may be from any earlier release, and a
+     * snapshot may be this node's own. */
     private List<String> changedFields() {
         return checks.setup.version().isAtLeast(ProtocolVersion.NINTH)
                 ? List.of()
-                : checks.applied.schemasByTerm().entrySet().stream()
-                        .filter(term -> !term.getValue().isEmpty())
-                        .max(Map.Entry.comparingByKey())
-                        .stream()
-                        .flatMap(term -> term.getValue().all().stream())
+                : checks.applied.recentSchemas().all().stream()
                         .flatMap(versions()::changesSince)
                         .toList();
     }

@@ -80,6 +80,10 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
     Lineage lineage = Lineage.UNKNOWN;
     long index;
     private long releaseIndex;
+
+    /** The term of the last entry that the log had at startup; valid once that is applied. */
+    private long termAtStart;
+
     long origin = StateOrigin.INITIAL;
     private int lastChangedSlice;
 
@@ -432,6 +436,9 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
     }
 
     private void enterTerm(long term) {
+        if (index <= replayEnd()) {
+            termAtStart = index < replayEnd() ? term : schemas.term();
+        }
         if (term != schemas.term()) {
             earlierSchemas.add(schemas);
         }
@@ -439,6 +446,16 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
     }
 
     @Override
+    public ClassShapes recentSchemas() {
+        long firstTerm = replayEnd() == 0 || index <= replayEnd() ? schemas.term() : termAtStart;
+        return schemasByTerm().entrySet().stream()
+                .filter(term -> term.getKey() >= firstTerm && !term.getValue().isEmpty())
+                .max(Map.Entry.comparingByKey())
+                .map(Map.Entry::getValue)
+                .orElse(ClassShapes.NONE);
+    }
+
+    /** Returns the schemas of the events in the log, by term. */
     public Map<Long, ClassShapes> schemasByTerm() {
         return earlierSchemas.with(schemas);
     }

@@ -24,6 +24,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializable;
 import org.uitto.kryo.KryoSerializationException;
@@ -224,7 +225,7 @@ class ReleaseChecksTest {
             case "skipped" -> new UnknownDataTracker();
             case "storeVersions" -> StateStore.Versions.NONE;
             case "storedSchemas" -> Set.of();
-            case "schemasByTerm" -> Map.of();
+            case "recentSchemas" -> ClassShapes.NONE;
             default -> false;
         });
         StateMachine<Object, Object, Object> machine = stub(StateMachine.class, (_, _) -> null);

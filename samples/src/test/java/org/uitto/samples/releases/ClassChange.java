@@ -53,6 +53,18 @@ record ClassChange(String name, Codec codec, String writer, String sample, Strin
                             }
                             @com.fasterxml.jackson.databind.annotation.JsonDeserialize(using = Reader.class)
                             record X(long a, @JsonInclude(JsonInclude.Include.NON_DEFAULT) long b) implements $ {}""", true),
+                    jackson(
+                            "setterless",
+                            "class X implements $ { public long a = 1; @JsonIgnore final List<Long> all = new ArrayList<>(); public List<Long> getB() { return all; } X add() { all.add(2L); return this; } }",
+                            "new X().add()",
+                            "class X implements $ { public long a = 1; }",
+                            true),
+                    jackson(
+                            "twinOfGetter",
+                            AB,
+                            "new X(1, 2)",
+                            "record X(long a) implements $ { public long getTwo() { return 2; } }",
+                            true),
                     both("narrow", AB, "new X(1, 3_000_000_000L)", with("int"), true),
                     both("fraction", with("double"), "new X(1, 1.5)", AB, true),
                     nested("inList", "List<In>", "List.of(new In(1, 2))"),

@@ -7,25 +7,25 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
 import org.uitto.samples.releases.ValueApplication.Value;
 
-/** The classes of one side of all {@link ClassChange}s, with the settings that they need. */
+/** The classes of one side of some {@link ClassChange}s, with the settings that they need. */
 record CompiledRelease(ClassLoader loader, String settings) {
-    static CompiledRelease of(Path folder, boolean isWriter) throws IOException {
+    static CompiledRelease of(Path folder, List<ClassChange> changes, boolean isWriter) throws IOException {
         Files.createDirectories(folder);
         Path file = Files.writeString(folder.resolve("App.java"), """
                 import java.util.*; import com.fasterxml.jackson.annotation.*; import org.uitto.kryo.*;
                 import com.fasterxml.jackson.databind.*; import com.fasterxml.jackson.databind.node.*;
                 import org.uitto.samples.releases.ValueApplication.*;
-                public interface App { %s }""".formatted(ClassChange.ALL.stream()
-                .map(change -> sourceOf(change, isWriter))
-                .collect(Collectors.joining("\n"))));
+                public interface App { %s }""".formatted(
+                changes.stream().map(change -> sourceOf(change, isWriter)).collect(Collectors.joining("\n"))));
         assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", file.toString()));
         return new CompiledRelease(
                 new URLClassLoader(new URL[] {folder.toUri().toURL()}, CompiledRelease.class.getClassLoader()),
-                ClassChange.ALL.stream()
+                changes.stream()
                         .filter(change -> Files.exists(folder.resolve("App$" + change.id() + "$Migration.class")))
                         .map(change ->
                                 "pekko.serialization.jackson.migrations.\"App$%1$s$X\" = \"App$%1$s$Migration\"\n"

@@ -71,8 +71,8 @@ class WholeValuesTest {
 
     @BeforeAll
     void compile(@TempDir Path folder) throws IOException {
-        writer = CompiledRelease.of(folder.resolve("writer"), true);
-        reader = CompiledRelease.of(folder.resolve("reader"), false);
+        writer = CompiledRelease.of(folder.resolve("writer"), ClassChange.ALL, true);
+        reader = CompiledRelease.of(folder.resolve("reader"), ClassChange.ALL, false);
     }
 
     @AfterEach

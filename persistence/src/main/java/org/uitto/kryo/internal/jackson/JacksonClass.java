@@ -1,5 +1,6 @@
 package org.uitto.kryo.internal.jackson;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,6 +21,9 @@ import org.uitto.kryo.internal.schema.RecordField;
 final class JacksonClass {
     /** Stands for the default of a property that the class has removed. */
     static final String REMOVED = "";
+
+    /** Stands for the default of a property that only a getter has, so that any value of it can be dropped. */
+    static final String DERIVED = "=";
 
     /** Stands for a default that may vary, so that no value equals it. */
     private static final String VARYING = "?";
@@ -102,6 +106,34 @@ final class JacksonClass {
             }
         }
         return defaults;
+    }
+
+    /** Returns the properties that the class writes and does not read. */
+    List<String> derivedProperties() {
+        return getterOnlyProperties().filter(name -> !isRead(name)).toList();
+    }
+
+    /** Returns whether Jackson fills a collection through its getter. The structure lacks such a property. */
+    boolean hasSetterlessProperty() {
+        return getterOnlyProperties().anyMatch(this::isRead);
+    }
+
+    private Stream<String> getterOnlyProperties() {
+        Set<String> present = structure.partsOf(type, true).keySet();
+        return structure
+                .mapper
+                .get("getSerializationConfig")
+                .get("introspect", type.javaType())
+                .list("findProperties")
+                .stream()
+                .filter(property -> !property.is("couldDeserialize"))
+                .map(property -> property.get("getName").toString())
+                .filter(name -> !present.contains(name));
+    }
+
+    private boolean isRead(String name) {
+        return deserializer != null
+                && tryCall(deserializer, "findProperty", name).isPresent();
     }
 
     private Optional<String> defaultOf(JacksonObject property) {

@@ -50,11 +50,10 @@ public final class JacksonMessageCheck {
             if (missing.isPresent() || Arrays.equals(bytes, rewritten) || differOnlyInOrder(bytes, rewritten)) {
                 return missing;
             }
-            FormerProperties former = writer.reader();
             return SkippedProperty.between(
                             withTransport(
-                                    () -> former.normalize(writer.applyDefaults(mapper.readTree(bytes, transform)))),
-                            withTransport(() -> former.normalize(mapper.readTree(rewritten))),
+                                    () -> writer.normalize(writer.applyDefaults(mapper.readTree(bytes, transform)))),
+                            withTransport(() -> writer.normalize(mapper.readTree(rewritten))),
                             () -> structures.computeIfAbsent(
                                     value.getClass(), type -> new JacksonStructure(mapper).describe(type)))
                     .stream()

@@ -39,6 +39,7 @@ public final class JacksonSignature {
     private final ClassSchema schema;
     private final FormerProperties objects;
     private final Set<String> classNames = new HashSet<>();
+    private final Map<String, Map<String, String>> defaults = new TreeMap<>();
     private final boolean isOpaque;
 
     /** False if the hash should cover the code, and does not. */
@@ -51,10 +52,11 @@ public final class JacksonSignature {
     public JacksonSignature(
             JacksonMapper mapper, Class<?> type, Supplier<Optional<String>> code, UnaryOperator<ClassSchema> interner) {
         JacksonStructure structure = new JacksonStructure(mapper);
-        Map<String, Map<String, String>> defaults = new TreeMap<>();
         String description = "";
         try {
             description = structure.describeWithFormerNames(type);
+            Map<String, List<String>> derived = new TreeMap<>();
+            boolean hasCustomCode = false;
             for (Declared each : List.copyOf(structure.described)) {
                 Optional<JacksonSubtypes> subtypes = structure.subtypesOf(each);
                 if (subtypes.isPresent()) {
@@ -62,9 +64,16 @@ public final class JacksonSignature {
                 } else if (!each.javaType().is("isContainerType")
                         && classNames.add(each.raw().getName())) {
                     JacksonClass found = new JacksonClass(structure, each);
-                    structure.isOpaque |= found.hasCustomCode();
+                    hasCustomCode |= found.hasCustomCode();
+                    structure.isOpaque |= found.hasSetterlessProperty();
                     defaults.put(each.raw().getName(), found.defaults());
+                    derived.put(each.raw().getName(), found.derivedProperties());
                 }
+            }
+            structure.isOpaque |= hasCustomCode;
+            if (!hasCustomCode) { // That may read any property, also of a nested class.
+                defaults.forEach((className, ofClass) -> derived.getOrDefault(className, List.of())
+                        .forEach(name -> ofClass.putIfAbsent(name, JacksonClass.DERIVED)));
             }
         } catch (RuntimeException | LinkageError _) {
             structure.isOpaque = true; // JacksonVersionCheck warns of a class that cannot be described.
@@ -111,8 +120,21 @@ public final class JacksonSignature {
             this.lines = lines;
         }
 
-        FormerProperties reader() {
-            return objects;
+        /** Applies the reader's declarations to a tree, and removes the properties that the reader derives. */
+        @Nullable
+        Object normalize(@Nullable Object tree) {
+            objects.forEachObject(
+                    objects.normalize(tree),
+                    object -> defaultsOf(object).forEach((name, text) -> {
+                        if (text.equals(JacksonClass.DERIVED)) {
+                            object.properties().remove(object.storedName(name));
+                        }
+                    }));
+            return tree;
+        }
+
+        private Map<String, String> defaultsOf(FormerProperties.Instance object) {
+            return defaults.getOrDefault(object.type().getName(), Map.of());
         }
 
         /** Returns whether a comparison of the two structures may miss a property. */
@@ -120,7 +142,7 @@ public final class JacksonSignature {
             return isOpaque || lines.getFirst().startsWith(OPAQUE);
         }
 
-        /** Removes the unknown properties of a {@linkplain JacksonMapper#readTree tree} that have their default, and marks those that only seem to. */
+        /** Removes the unknown properties of a {@linkplain JacksonMapper#readTree tree} that are derived or have their default, and marks those that only seem to. */
         @Nullable
         Object applyDefaults(@Nullable Object tree) {
             forEachDefault(tree, (object, name, text, isSameClass) -> {
@@ -131,7 +153,11 @@ public final class JacksonSignature {
                     return;
                 }
                 String value = String.valueOf(object.properties().get(key));
-                if (value.equals(text) && isSameClass) {
+                if (text.equals(JacksonClass.DERIVED)) {
+                    if (isSameClass && !defaultsOf(object).containsKey(name)) { // It may be a type id.
+                        object.properties().remove(key);
+                    }
+                } else if (value.equals(text) && isSameClass) {
                     object.properties().remove(key);
                 } else if (!value.equals(text) && ASSUMED_DEFAULTS.contains(value)) {
                     object.properties().put(key, SIGNIFICANT);

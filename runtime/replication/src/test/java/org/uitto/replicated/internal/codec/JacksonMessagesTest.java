@@ -199,7 +199,6 @@ class JacksonMessagesTest {
         Switch    | {'on':false} | lacks enabled
         Note      | {'body':'0'} | lacks text
         Order     | {'amount':5,'charge':5,'total':10} | lacks fee
-        Order     | {'amount':5,'fee':1,'note':'a'} | lacks total
         Note      | {'body':'null'} | lacks text
         Note      | {'body':['0']} | lacks text
         Basket    | {'deposit':{'amount':5}} | lacks cents
@@ -221,6 +220,7 @@ class JacksonMessagesTest {
         Tipped  | {'fee':1} | unknown property fee
         Deposit | {'cents':5,'fee':1} | unknown property fee
         Order   | {'amount':5,'fee':1,'note':'a','total':6} | unknown property note
+        Order   | {'amount':5,'fee':1,'note':'a'} | unknown property note
         Deposit#2 | {'cents':5} | no JacksonMigration
         Note#2    | {'text':'a'} | no JacksonMigration
         """)

@@ -213,6 +213,11 @@ final class RowStateMachine implements StateMachine<Object, Object, Object> {
     }
 
     @Override
+    public boolean runsPart(String part) {
+        return machine.runsPart(part);
+    }
+
+    @Override
     public @Nullable CallHandler<Object> calls() {
         return machine.calls();
     }

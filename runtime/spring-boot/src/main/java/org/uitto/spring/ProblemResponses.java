@@ -93,12 +93,10 @@ final class ProblemResponses {
     }
 
     private static ResponseEntity<ProblemDetail> serverError(Throwable failure, boolean isRead) {
-        boolean isWithoutEffect = failure instanceof ReplicationException known && known.isWithoutEffect();
-        String effect = isWithoutEffect
-                ? " The failed operation had no effect. If the request has others before it, repeat it"
-                : " The request may have taken effect, or a part of it. Repeat it";
-        String advice = isRead ? "" : effect + " only with the same idempotency key.";
-        if (!isWithoutEffect) {
+        String advice = isRead
+                ? ""
+                : " The request may have taken effect, or a part of it. Repeat it only with the same idempotency key.";
+        if (!(failure instanceof ReplicationException known && known.isWithoutEffect())) {
             return response(504, "The request timed out." + advice, isRead);
         } else if (failure instanceof ReplicationException.MemoryLimitReached) {
             return response(507, "The service has no space for the request." + advice, isRead);

@@ -71,7 +71,7 @@ class StarterTest {
         "amount=2&key=used, 422, already used",
         "amount=0&key=refused, 409, Nothing to add",
         "amount=1&key=, 400, An idempotency key must have",
-        "amount=-1&key=throws, 500, The request failed. The failed operation had no effect",
+        "amount=-1&key=throws, 500, The request failed",
         "amount=-2&key=silent, 504, may have taken effect"
     })
     void reportsAFailureAsAProblem(String query, int status, String detail) throws IOException {

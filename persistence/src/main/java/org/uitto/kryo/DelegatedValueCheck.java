@@ -95,8 +95,8 @@ final class DelegatedValueCheck {
                 Optional<UnaryOperator<Object>> transform = isSameVersion
                         ? Optional.of(UnaryOperator.identity()).filter(_ -> isMessage || writer.isOpaque())
                         : bindings.migrations().transformOf(stored, value.getClass());
-                refuseIf(transform.flatMap(
-                        each -> contentCheck.check(value, stored.serializer(), bytes, each, writer, isMessage)));
+                refuseIf(transform.flatMap(each -> contentCheck.check(
+                        value, stored.serializer(), bytes, each, writer, isMessage || !isSameVersion)));
                 return;
             }
         }

@@ -105,6 +105,26 @@ class JacksonSignaturesTest extends JacksonReleasesFixture {
     }
 
     @Test
+    void aForwardMigrationMustRestoreAPropertyThatTheNextVersionHasRemoved() throws Exception {
+        String migration = """
+                {
+                    public static class Migration extends org.apache.pekko.serialization.jackson.JacksonMigration {
+                        public int currentVersion() { return %d; }
+                        public int supportedForwardVersion() { return 2; }
+                        public JsonNode transform(int from, JsonNode json) { return %s; }
+                    }
+                }""";
+        String newer = "@Removed(\"a\") record Account(long b) " + migration.formatted(2, "json");
+        String older = "record Account(long a, long b) " + migration;
+        StoredValue value = store(release(newer), newer, "{'b':5}");
+
+        assertRefused(value, release(older.formatted(1, "json")), "has removed a");
+        assertEquals(
+                "Account[a=-5, b=5]",
+                read(value, release(older.formatted(1, "((ObjectNode) json).put(\"a\", -json.get(\"b\").asLong())"))));
+    }
+
+    @Test
     void aCustomDeserializerMustReadEachStoredProperty() throws Exception {
         String source = CUSTOM.formatted("public long getB() { return a - 1; }");
         KryoCodec writer = release(source);

@@ -31,7 +31,7 @@ public final class JacksonMessageCheck {
      * Checks a {@code value} that {@code serializer}, one of Jackson's, has read from {@code bytes}.
      *
      * @param transform what a migration has done first
-     * @param isMessage false for a stored value, whose recorded structures show the removed properties
+     * @param checksRemovals false for a stored value of the reader's version, whose recorded structures show the removed properties
      * @return why it is refused: it has a value in an unknown property or one that does not fit, or lacks a removed property
      */
     public Optional<String> check(
@@ -40,10 +40,10 @@ public final class JacksonMessageCheck {
             byte[] bytes,
             UnaryOperator<Object> transform,
             JacksonSignature.Writer writer,
-            boolean isMessage) {
+            boolean checksRemovals) {
         JacksonMapper mapper = JacksonMapper.of(serializer).orElseThrow();
         try {
-            Optional<String> missing = isMessage && writer.hasRemovals()
+            Optional<String> missing = checksRemovals && writer.hasRemovals()
                     ? withTransport(() -> writer.missingIn(mapper.readTree(bytes, transform)))
                     : Optional.empty();
             byte[] rewritten = withTransport(() -> serializer.toBinary(value));

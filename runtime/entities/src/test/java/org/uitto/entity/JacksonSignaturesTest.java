@@ -125,6 +125,15 @@ class JacksonSignaturesTest extends JacksonReleasesFixture {
     }
 
     @Test
+    void aMessageThatCannotBeCheckedIsRefused() throws Exception {
+        String renamed = "record Account(String title) {}";
+        KryoCodec reader = release("record Account(String name) { public int getLength() { return name.length(); } }");
+
+        assertRefusedAsMessage(
+                store(release(renamed), renamed, "{'title':'savings'}"), reader, "cannot check that it has read all");
+    }
+
+    @Test
     void aCustomDeserializerMustReadEachStoredProperty() throws Exception {
         String source = CUSTOM.formatted("public long getB() { return a - 1; }");
         KryoCodec writer = release(source);

@@ -32,7 +32,7 @@ public final class JacksonMessageCheck {
      *
      * @param transform what a migration has done first
      * @param checksRemovals false for a stored value of the reader's version, whose recorded structures show the removed properties
-     * @return why it is refused: it has a value in an unknown property or one that does not fit, or lacks a removed property
+     * @return why it is refused: it has a value in an unknown property or one that does not fit, lacks a removed property, or cannot be checked
      */
     public Optional<String> check(
             Object value,
@@ -63,10 +63,17 @@ public final class JacksonMessageCheck {
                                     + " If the data is newer, update this node. If the change is already declared, see \"Jackson classes\" in docs/reference/class-changes.md.");
         } catch (Throwable thrown) {
             Throwable e = ApplicationExceptionPolicy.contain(thrown);
-            if (warned.add(value.getClass())) {
+            if (writer.isKnown()) {
+                return Optional.of(
+                        "Another release has written this "
+                                + value.getClass().getName()
+                                + ", and this one cannot check that it has read all properties: "
+                                + e
+                                + ". Make sure that the class can write each value that it reads. If the data is newer, update this node.");
+            } else if (warned.add(value.getClass())) { // What Uitto 0.8 has stored must still open.
                 LoggerFactory.getLogger(JacksonMessageCheck.class)
                         .warn(
-                                "Cannot check a received {} for renamed Jackson properties. Change this class only in two releases; see docs/reference/class-changes.md.",
+                                "Cannot check a {} from Uitto 0.8 or earlier for renamed Jackson properties. Change this class only in two releases; see docs/reference/class-changes.md.",
                                 value.getClass().getName(),
                                 e);
             }

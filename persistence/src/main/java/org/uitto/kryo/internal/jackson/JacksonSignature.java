@@ -120,6 +120,10 @@ public final class JacksonSignature {
             this.lines = lines;
         }
 
+        boolean isKnown() {
+            return !lines.getFirst().isEmpty();
+        }
+
         /** Applies the reader's declarations to a tree, and removes the properties that the reader derives. */
         @Nullable
         Object normalize(@Nullable Object tree) {

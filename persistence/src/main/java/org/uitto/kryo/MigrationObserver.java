@@ -159,7 +159,7 @@ final class MigrationObserver {
         if (isUndeclared(written, field, rules)) {
             List<String> inputs = ConstructorFlow.of(type).inputsOf(part.name());
             throw new KryoException("The constructor of " + type.getName() + " computes the stored " + part.name()
-                    + " anew from " + String.join(", ", inputs) + ". Declare this migration with @SchemaVersion("
+                    + " again from " + String.join(", ", inputs) + ". Declare this migration with @SchemaVersion("
                     + (own.version() + 1) + "); see docs/reference/class-changes.md");
         } else if (own.constantOf(part).isEmpty()
                 && rules.applies(Rule.DECLARED, part, written, own)

@@ -419,7 +419,7 @@ final class MigrationObserverTest {
         StoredValue old = StoredValue.of(first.rest(new Added(5, 0)));
         KryoCodec undeclared = current(release(Filling.class));
 
-        assertRefused(old, undeclared, "computes the stored cents anew from euros");
+        assertRefused(old, undeclared, "computes the stored cents again from euros");
         assertEquals(new Filling(5, 7), read(StoredValue.of(first.rest(new Added(5, 7))), undeclared));
         assertEquals(new Filling(5, 500), old.value(undeclared), "As a command");
         assertEquals(new Added(5, 0), read(old, current(after(undeclared, Added.class))), "After the rollback");

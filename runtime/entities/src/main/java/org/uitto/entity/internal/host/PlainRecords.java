@@ -80,22 +80,13 @@ public final class PlainRecords<Command> {
             ReplicatedBehavior<Command, ?, ?> behavior = active.newBehavior(actor);
             hasOtherBehaviors = !isPlain(behavior.getClass())
                     || actor.isExposed()
-                    || !isDefault(((RecordBehavior<?>) behavior).persistenceId().id(), id);
+                    || !((RecordBehavior<?>) behavior).persistenceId().id().equals(key.persistenceIdOf(id));
             ofTable = behavior instanceof StateClassProvider ? behavior : null;
             return hasOtherBehaviors ? null : behavior;
         } catch (Throwable e) {
             ApplicationExceptionPolicy.contain(e); // The activation fails for the same reason, and reports it.
             return null;
         }
-    }
-
-    /** Compares with {@link EntityTypeKey#persistenceIdOf}, without creating that. A type's name has no separator. */
-    private boolean isDefault(String persistenceId, String id) {
-        int separatorAt = key.name().length();
-        return persistenceId.length() == separatorAt + 1 + id.length()
-                && persistenceId.charAt(separatorAt) == '|'
-                && persistenceId.startsWith(key.name())
-                && persistenceId.endsWith(id);
     }
 
     /** Returns the effect of a command, which has at most one event and one reply; null if it needs an activation. */

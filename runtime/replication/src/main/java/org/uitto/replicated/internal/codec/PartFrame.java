@@ -1,10 +1,8 @@
 package org.uitto.replicated.internal.codec;
 
 import com.esotericsoftware.kryo.io.Input;
-import com.esotericsoftware.kryo.io.KryoBufferUnderflowException;
 import com.esotericsoftware.kryo.io.Output;
 import java.nio.charset.StandardCharsets;
-import org.jspecify.annotations.Nullable;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 
 /**
@@ -20,9 +18,6 @@ public record PartFrame(String part, int start, int end) {
     /** No Pekko serializer may have this id. */
     public static final int SERIALIZER_ID = 0x55697470;
 
-    /** Recent names, by their hash codes. A name from here has its hash code already. Data races on it are harmless. */
-    private static final @Nullable String[] NAMES = new String[256];
-
     /** Returns whether the next value of {@code input} is a frame. */
     public static boolean isNext(Input input) {
         int start = input.position();
@@ -34,7 +29,7 @@ public record PartFrame(String part, int start, int end) {
     /** Reads the header of the next frame, and leaves {@code input} at the inner value. */
     public static PartFrame enter(Input input) throws CodecException {
         input.skip(Integer.BYTES);
-        String part = readName(input);
+        String part = new String(input.readBytes(input.readVarIntFlag(true) - 1), StandardCharsets.ISO_8859_1);
         int lengthBytes = ValueFraming.checkedLength(input);
         return new PartFrame(part, input.position(), input.position() + lengthBytes);
     }
@@ -45,31 +40,6 @@ public record PartFrame(String part, int start, int end) {
         input.skip(input.readVarIntFlag(true) - 1);
         int lengthBytes = ValueFraming.checkedLength(input);
         return input.position() + lengthBytes;
-    }
-
-    private static String readName(Input input) {
-        int length = input.readVarIntFlag(true) - 1;
-        int start = input.position();
-        if (length < 0 || length > input.limit() - start) {
-            throw new KryoBufferUnderflowException("The name of a part is truncated.");
-        }
-        input.setPosition(start + length);
-        byte[] bytes = input.getBuffer();
-        int hash = 0;
-        for (int i = 0; i < length; i++) {
-            hash = 31 * hash + bytes[start + i];
-        }
-        int slot = hash & (NAMES.length - 1);
-        String name = NAMES[slot];
-        boolean isSame = name != null && name.length() == length;
-        for (int i = 0; name != null && isSame && i < length; i++) {
-            isSame = name.charAt(i) == bytes[start + i];
-        }
-        if (name == null || !isSame) {
-            name = new String(bytes, start, length, StandardCharsets.ISO_8859_1);
-            NAMES[slot] = name;
-        }
-        return name;
     }
 
     public boolean isEmpty() {

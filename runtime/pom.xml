@@ -118,7 +118,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Benchmarks of single parts; see docs/reference/benchmarks.md. -->
+      <!-- Benchmarks of single parts; see samples/lab/benchmarks.md. -->
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
       <version>${jmh.version}</version>

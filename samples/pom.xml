@@ -354,7 +354,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- mvn -pl samples -am -Pversus verify -DskipTests: this module's etcd beside Debian's. See docs/reference/benchmarks.md. -->
+      <!-- mvn -pl samples -am -Pversus verify -DskipTests: this module's etcd beside Debian's. See samples/lab/benchmarks.md. -->
       <id>versus</id>
       <properties>
         <!-- Or BesideRedis, Performance, BesideRelease, with their packages: each says what its arguments are. -->

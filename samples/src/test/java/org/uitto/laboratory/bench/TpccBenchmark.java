@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 
 /**
  * Measures TPC-C's five transactions beside {@link ReplicatedPostgresql}, and checks its consistency conditions. This is
- * no audited result; {@code docs/reference/benchmarks.md} lists the differences. Each load is compared with PostgreSQL's
+ * no audited result; {@code samples/lab/benchmarks.md} lists the differences. Each load is compared with PostgreSQL's
  * best form and number of connections, up to the calls in flight. Run it with the Maven profile {@code versus};
  * {@code --help} lists the options.
  */

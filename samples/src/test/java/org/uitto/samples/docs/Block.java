@@ -36,14 +36,15 @@ public record Block(String page, int line, String language, String text, String 
         return all;
     }
 
-    /** The pages of the top folder and of the manual, which includes those of the Redis and etcd servers. */
+    /** The pages of the top folder and of the manual, which includes those of the Redis and etcd servers, and the benchmarks. */
     static List<Path> pages() throws IOException {
         try (Stream<Path> top = Files.list(TOP);
                 Stream<Path> docs = Files.walk(TOP.resolve("docs"));
                 Stream<Path> redis = Files.list(TOP.resolve("samples/redis"));
                 Stream<Path> etcd = Files.list(TOP.resolve("samples/etcd"))) {
             Stream<Path> servers = Stream.concat(redis, etcd).filter(file -> !file.endsWith("README.md"));
-            return Stream.concat(Stream.concat(top, docs), servers)
+            return Stream.of(top, docs, servers, Stream.of(TOP.resolve("samples/lab/benchmarks.md")))
+.flatMap(files -> files)
                     .filter(file -> file.toString().endsWith(".md"))
                     .sorted()
                     .toList();

@@ -44,7 +44,7 @@ public record Block(String page, int line, String language, String text, String 
                 Stream<Path> etcd = Files.list(TOP.resolve("samples/etcd"))) {
             Stream<Path> servers = Stream.concat(redis, etcd).filter(file -> !file.endsWith("README.md"));
             return Stream.of(top, docs, servers, Stream.of(TOP.resolve("samples/lab/benchmarks.md")))
-.flatMap(files -> files)
+                    .flatMap(files -> files)
                     .filter(file -> file.toString().endsWith(".md"))
                     .sorted()
                     .toList();

@@ -71,6 +71,9 @@ final class OldVersionTracker implements VersionObserver {
     /** The {@link ClassVersions#count} at the last snapshot that was started here. */
     private int recordedCount;
 
+    /** The applied term at that snapshot. The log may continue with old states until a later term, whose leader runs this release. */
+    private long snapshotTerm;
+
     /** The inputs of the last search for removed fields. */
     private List<Object> searched = List.of();
 
@@ -196,12 +199,17 @@ final class OldVersionTracker implements VersionObserver {
 
     private void startSnapshotIfDue(boolean hasOldData, boolean isRewriting) {
         boolean hasFoundMigration = events.isComplete() && !isRewriting && classes.count() != recordedCount;
+        boolean hasLaterOldStates = hasOldData
+                && !isRewriting
+                && snapshotTerm != applied.schemas().term()
+                && replacedAtIndex.values().stream().anyMatch(index -> index > snapshots.latestIndex());
         if (namesOtherRemovals
-                || (hasOldData && !hasNewerData && (!hasStartedSnapshot || hasFoundMigration))
+                || (hasOldData && !hasNewerData && (!hasStartedSnapshot || hasFoundMigration || hasLaterOldStates))
                 || (wasRewriting && !isRewriting && !replacedAtIndex.isEmpty())) {
             hasStartedSnapshot = true;
             namesOtherRemovals = false;
             recordedCount = classes.count();
+            snapshotTerm = applied.schemas().term();
             snapshots.takeSoon();
         }
         wasRewriting = isRewriting;

@@ -34,6 +34,24 @@ class OldVersionTrackerTest {
         }
     }
 
+    /** The rollout is complete while this replica still applies what the previous release has written. */
+    @Test
+    void oldStatesThatFollowTheSnapshotOfARolloutAreConvertedInTheNextTerm() throws Exception {
+        try (ReplicaHarness harness = new ReplicaHarness()) {
+            harness.withReleaseChecks(checks -> checks.versions.onOtherStateVersion("Old", false));
+            harness.raft.expectMessageClass(GetStatus.class, TIMEOUT);
+            harness.withReleaseChecks(checks -> checks.onRaftStatus(Statuses.follower(new LogPosition(1, 1))));
+            assertEquals(1, snapshotIndex(harness));
+            harness.notices.tell(new SnapshotEnded(Optional.empty()));
+
+            harness.withReleaseChecks(checks -> checks.versions.onOtherStateVersion("Old", false));
+            harness.committed(harness.entryOf(1, "of the old leader"));
+            harness.committed(harness.entryOf(2, "of the new leader"));
+
+            assertEquals(3, snapshotIndex(harness));
+        }
+    }
+
     private static long snapshotIndex(ReplicaHarness harness) {
         return harness.raft.expectMessageClass(SnapshotTaken.class, TIMEOUT).index();
     }

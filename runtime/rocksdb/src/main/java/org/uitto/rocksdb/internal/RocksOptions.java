@@ -23,6 +23,9 @@ import org.rocksdb.WriteBufferManager;
  *
  * <p>Unpartitioned filters and indexes would save a quarter of a read's CPU time, but once they exceed the budget, each
  * read would load hundreds of KiB.
+ *
+ * <p>Each checkpoint adds a table to level 0, and so brings the next compaction forward. A base level of 64 MiB would halve the bursts of
+ * compactions, but write a quarter more in ordinary operation. Eight tables in level 0 would nearly double the bursts.
  */
 final class RocksOptions implements AutoCloseable {
     private static final long FILE_BYTES = 32 << 20;

@@ -57,6 +57,10 @@ final class KnownLeader {
         return leader.filter(node -> !node.equals(setup.self()));
     }
 
+    boolean isThisNode() {
+        return leader.isPresent() && other().isEmpty();
+    }
+
     /** Records the leader, and notifies the proxies if there is one. */
     void onLeaderChanged(long newTerm, Optional<NodeId> newLeader) {
         term = newTerm;

@@ -203,7 +203,8 @@ final class ReplicaContext<Command, Event, State> {
                 overloaded,
                 this::execute,
                 command -> repair.dispute().filter(_ -> !machine.isAllowedInDispute(applied.state(), command, true)),
-                () -> leader.other().isPresent() && release.hasUnreadableValues());
+                () -> !leader.isThisNode() && release.hasUnreadableValues(),
+                () -> leader.node().isPresent());
         setup.version().whenAtLeast(ProtocolVersion.NINTH, () -> execute(leader::onUpgraded));
         memory.start();
     }

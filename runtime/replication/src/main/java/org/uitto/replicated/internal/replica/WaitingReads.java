@@ -66,6 +66,7 @@ final class WaitingReads<Command, Event, State> {
     private final LongSupplier clock;
     private final Function<Object, Optional<String>> dispute;
     private final BooleanSupplier redirectsFailures;
+    private final BooleanSupplier knowsLeader;
     private final ReplyBatcher replies;
     private final Executor replica;
     private final PriorityQueue<Waiting> waiting =
@@ -83,6 +84,7 @@ final class WaitingReads<Command, Event, State> {
      * @param replica runs a task on the replica's thread
      * @param dispute why a command must not read the state, if there is a reason
      * @param redirectsFailures whether a read that fails here goes to the leader, whose release may be able to serve it
+     * @param knowsLeader false if a read that leaves out failed entities must be served here, such as an export without a quorum
      */
     WaitingReads(
             CommittedState<Event, State> applied,
@@ -94,7 +96,9 @@ final class WaitingReads<Command, Event, State> {
             Runnable overloaded,
             Executor replica,
             Function<Object, Optional<String>> dispute,
-            BooleanSupplier redirectsFailures) {
+            BooleanSupplier redirectsFailures,
+            BooleanSupplier knowsLeader) {
+        this.knowsLeader = knowsLeader;
         this.redirectsFailures = redirectsFailures;
         this.applied = applied;
         this.commandHandler = commandHandler;
@@ -268,7 +272,7 @@ final class WaitingReads<Command, Event, State> {
             }
             Step.Reply reply = decision.replyTo(ReplyTargets.of(command).orElse(null));
             if (reply != null && reply.message() instanceof DeferredReply deferred) {
-                return deferred.omitsFailures() && redirectsFailures.getAsBoolean()
+                return deferred.omitsFailures() && knowsLeader.getAsBoolean() && redirectsFailures.getAsBoolean()
                         ? new Failed(
                                 number,
                                 batch.attempt(),

@@ -27,6 +27,7 @@ import org.uitto.replicated.internal.protocol.ProxyInput.Failure;
 import org.uitto.replicated.internal.protocol.ProxyInput.ReadResults;
 import org.uitto.replicated.internal.protocol.ReplicaInput.LocalCommands;
 import org.uitto.replicated.internal.protocol.ReplicaInput.ReadBatch;
+import org.uitto.replicated.internal.release.ReleaseChecks;
 import org.uitto.replicated.internal.state.CommittedState;
 import org.uitto.replicated.internal.state.EventAndReplySizeLimits;
 import org.uitto.replicated.internal.state.ReplicaSettings;
@@ -69,7 +70,8 @@ class WaitingReadsTest {
                 () -> {},
                 Runnable::run,
                 _ -> Optional.empty(),
-                () -> redirectsFailures);
+                () -> redirectsFailures,
+                () -> true);
         receiver.accept(
                 reads,
                 new ReadBatch(
@@ -92,6 +94,23 @@ class WaitingReadsTest {
 
         assertEquals(ErrorCode.PART_STARTING, postponedWith(parts));
         assertEquals(ErrorCode.READ_DELAYED, postponedWith(null));
+    }
+
+    /** A client that has its read index from the leader can reach a canary before the leader does. */
+    @Test
+    void aCanaryThatKnowsNoLeaderYetRedirectsAFailedRead() throws Exception {
+        try (ReplicaHarness harness = new ReplicaHarness()) {
+            harness.withReleaseChecks(ReleaseChecks::onUnusableData);
+            var read = new Words.Act((_, _) -> {
+                throw new IllegalStateException("unreadable");
+            });
+
+            harness.replica.tell(
+                    new ReadBatch(harness.proxy.ref(), 1, 1, 1, new LocalCommands(List.of(read)), false, false));
+
+            var results = harness.proxy.expectMessageClass(ReadResults.class, ReplicaHarness.TIMEOUT);
+            assertEquals(Failure.NOT_LEADER, ((Failed) results.results().getFirst()).failure());
+        }
     }
 
     /** The leader may run a release that can read what a canary cannot. */

@@ -444,7 +444,7 @@ public final class NodeHub extends AbstractBehavior<NodeHub.Message> {
             if (raft == null) {
                 unknown.add(group.group());
             } else {
-                raft.tell(new LeaderQuiescent(group.quiescent()));
+                raft.tell(new LeaderQuiescent(group.quiescent(), leader.toString()));
             }
         });
         // Groups that do not fit are reported later: waking the others produces a new list.

@@ -185,7 +185,7 @@ class NodeHubTest {
         hub.tell(new StillQuiescent(leader, addressed, 9));
         sent.expectMessage(TIMEOUT, new Sent(leader, new QuiescentGroupsHeard(addressed, 9, false, List.of())));
         hub.tell(new QuiescentGroups(leader, addressed, 9, 2, List.of(quiescent("one"), quiescent("stranger"))));
-        one.expectMessage(TIMEOUT, new LeaderQuiescent(quiescent("one").quiescent()));
+        one.expectMessage(TIMEOUT, new LeaderQuiescent(quiescent("one").quiescent(), "leader.invalid:7352"));
         sent.expectMessage(TIMEOUT, answer);
         hub.tell(new Quiesces(new GroupId("one"), quiescent("one").quiescent(), List.of(), one.getRef()));
         hub.tell(new StillQuiescent(leader, addressed, 9));

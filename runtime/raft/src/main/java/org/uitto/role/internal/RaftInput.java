@@ -48,8 +48,12 @@ public sealed interface RaftInput extends NoSerializationVerificationNeeded {
      */
     record PeerCrashed(NodeId peer) implements ForRole {}
 
-    /** The leader is alive and quiescent. Repeated until this replica is known to be quiescent too. */
-    record LeaderQuiescent(Quiescent leader) implements ForRole {}
+    /**
+     * The leader is alive and quiescent. Repeated until this replica is known to be quiescent too.
+     *
+     * @param address the leader's, which a member that has lost its disk may know from nowhere else
+     */
+    record LeaderQuiescent(Quiescent leader, String address) implements ForRole {}
 
     /** A notice from the log store. */
     record LogChanged(LogNotice notice) implements RaftInput {}

@@ -115,7 +115,7 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
             case ConfirmReads confirm -> onConfirmReads(confirm);
             case RaftInput.RequestReadIndex request -> onRequestReadIndex(request);
             case LeaderQuiescent _ when node.peers().versions().isGroupOld() -> this; // It needs an election.
-            case LeaderQuiescent quiescent -> decide(rules -> rules.onLeaderQuiescent(quiescent.leader()));
+            case LeaderQuiescent quiescent -> onLeaderQuiescent(quiescent);
             case Wake _ -> decide(Rules::onWake);
             case PeerCrashed crashed -> onPeerCrashed(crashed);
             case SnapshotTaken taken -> same(() -> node.snapshots().save(taken));
@@ -254,6 +254,13 @@ abstract sealed class RoleBehavior<S extends RoleState, R extends Rules<S>> exte
     /** See {@link GroupNameConflictTracker}. */
     private int weight() {
         return state.leader().isPresent() ? node.view().configuration().voters().size() : 0;
+    }
+
+    private Behavior<RaftInput> onLeaderQuiescent(LeaderQuiescent notice) {
+        if (state.leader().isEmpty()) {
+            node.setup.transport().heardFromUndeclared(notice.leader().leader(), notice.address());
+        }
+        return decide(rules -> rules.onLeaderQuiescent(notice.leader()));
     }
 
     /** Handles a report that the process of a peer is gone. */

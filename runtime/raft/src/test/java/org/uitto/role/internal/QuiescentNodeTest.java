@@ -127,7 +127,7 @@ class QuiescentNodeTest {
             fixture.sent(HeartbeatReply.class);
             Quiescent leader = new Quiescent(B, 1, 1);
 
-            fixture.node().tell(new LeaderQuiescent(leader));
+            fixture.node().tell(new LeaderQuiescent(leader, "b:1"));
 
             assertEquals(
                     new NodeFixture.QuiescenceNotice(Optional.of(leader), List.of()),

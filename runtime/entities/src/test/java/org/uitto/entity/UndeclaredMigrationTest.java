@@ -32,8 +32,12 @@ class UndeclaredMigrationTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final EntityTypeKey<Deposit> KEY = EntityTypeKey.create(Deposit.class, "Wallet");
 
+    private static final int BONUS = -1;
+
     /** Stands for the release. */
     private static volatile boolean isMigrating;
+
+    private static volatile int bonusEuros;
 
     /** Only reads if {@code euros} is 0. */
     record Deposit(int euros, ActorRef<Integer> replyTo) implements KryoSerializable {}
@@ -50,22 +54,27 @@ class UndeclaredMigrationTest {
         }
     }
 
-    private static final class WalletBehavior extends ReplicatedBehavior<Deposit, Wallet, Wallet> {
+    /** An event that holds no wallet, and whose handler a release can change. */
+    record Bonus() implements KryoSerializable {}
+
+    private static final class WalletBehavior extends ReplicatedBehavior<Deposit, Object, Wallet> {
         @Override
         protected Wallet emptyState() {
             return Wallet.of(0);
         }
 
         @Override
-        protected CommandHandler<Deposit, Wallet, Wallet> commandHandler() {
+        protected CommandHandler<Deposit, Object, Wallet> commandHandler() {
             return (state, deposit) -> deposit.euros() == 0
                     ? Effect().reply(deposit.replyTo(), state.amounts().getFirst())
-                    : Effect().persist(Wallet.of(deposit.euros())).thenReply(deposit.replyTo(), Wallet::euros);
+                    : Effect()
+                            .persist(deposit.euros() == BONUS ? new Bonus() : Wallet.of(deposit.euros()))
+                            .thenReply(deposit.replyTo(), Wallet::euros);
         }
 
         @Override
-        protected EventHandler<Wallet, Wallet> eventHandler() {
-            return (_, event) -> event;
+        protected EventHandler<Wallet, Object> eventHandler() {
+            return (_, event) -> event instanceof Wallet wallet ? wallet : Wallet.of(bonusEuros);
         }
     }
 
@@ -97,6 +106,30 @@ class UndeclaredMigrationTest {
 
         deploy(usesJackson, false);
         assertEquals(5, deposit(0));
+    }
+
+    /** A new member would apply that entry, so the migration must stay. */
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "true, true"})
+    void theStatusNamesARebuiltStateInTheLog(boolean rebuilds, boolean hasSnapshot) {
+        bonusEuros = 5;
+        deploy(false, false);
+        deposit(BONUS);
+        if (rebuilds) {
+            bonusEuros = 7;
+            EntityRebuild.of(cluster.system("a"), KEY)
+                    .run()
+                    .toCompletableFuture()
+                    .join();
+        }
+        if (hasSnapshot || !rebuilds) {
+            snapshot();
+        }
+
+        deploy(false, true);
+        awaitSnapshot();
+
+        assertEquals(rebuilds ? Set.of(OldVersions.Place.EVENTS) : Set.of(), placesOfOldVersions());
     }
 
     private void deploy(boolean usesJackson, boolean migrates) {

@@ -11,6 +11,7 @@ import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.ShardingEnvelope;
 import org.uitto.entity.internal.actor.EntityActor;
+import org.uitto.entity.internal.rebuild.RebuiltState;
 import org.uitto.entity.internal.routing.SplitCommand;
 import org.uitto.entity.internal.storage.EntitiesSerializer;
 import org.uitto.entity.internal.storage.EntityTable;
@@ -186,6 +187,11 @@ public record EntityEnvelopes(EntityTypeKey<?> key, String firstGroup, int confi
         var stash = ((EntityTable) state).mailboxOf(entityId).stash();
         return new StashRemoval(
                 new EntityEvent.Unstashed(entityId, number, true), stash.contains(number) ? stash.apply(number) : null);
+    }
+
+    @Override
+    public Optional<byte[]> rebuiltStateIn(Object event) {
+        return RebuiltState.isIn(event) ? RebuiltState.bytesOf((Happened) event) : Optional.empty();
     }
 
     /** The record layout of {@link Happened} is the number of its components, the entity id, and the event with its class id. */

@@ -1,6 +1,7 @@
 package org.uitto.entity.internal.rebuild;
 
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.uitto.entity.EntityEvent.Happened;
 import org.uitto.entity.internal.storage.EntityRecord;
@@ -10,6 +11,7 @@ import org.uitto.kryo.KryoCodec;
 import org.uitto.kryo.KryoSerializationException;
 import org.uitto.kryo.RestingValue;
 import org.uitto.kryo.StoredValue;
+import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.kryo.internal.release.VersionListener;
 import org.uitto.replicated.internal.codec.NumberedEvent;
 
@@ -35,15 +37,23 @@ public final class RebuiltState {
                 && happened.numbered().manifest().equals(MANIFEST);
     }
 
+    /** Returns the state in {@code event} as the bytes of a {@link StoredValue}; empty if the entity is removed. */
+    public static Optional<byte[]> bytesOf(Happened event) {
+        return Optional.of((byte[]) event.event(ImportedState.class).state()).filter(bytes -> bytes.length > 0);
+    }
+
     /** Returns the record in {@code event}: a failed one if this node cannot read the state, and null if the entity is removed. */
     public static @Nullable EntityRecord recordOf(Happened event, KryoCodec codec, VersionListener versions) {
-        byte[] bytes = (byte[]) event.event(ImportedState.class).state();
-        if (bytes.length == 0) {
+        byte[] bytes = bytesOf(event).orElse(null);
+        if (bytes == null) {
             return null;
         }
         StoredValue state = StoredValue.ofBytes(bytes, codec);
         try {
-            return new EntityRecord(codec.rest(state.value(codec, versions)), event.sequenceNr());
+            VersionDifferences differences = VersionDifferences.comparingValues();
+            RestingValue value = codec.rest(state.value(codec, differences));
+            differences.drainTo(versions);
+            return new EntityRecord(value, event.sequenceNr());
         } catch (KryoSerializationException _) {
             return FailedEntityRecord.of(event.entityId(), state, EntityRecord.NO_TIMERS, event.sequenceNr());
         }

@@ -3,6 +3,7 @@ package org.uitto.replicated.internal.codec;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import java.util.List;
+import java.util.function.Consumer;
 import org.uitto.kryo.ClassShapes;
 import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
@@ -23,10 +24,16 @@ public record ValueVersions(ValueCodec codec) {
 
     /** Reads the next value, and returns the classes of which it holds another version, or what this node lacks to read it. */
     public List<String> otherVersions(Input input, ClassShapes writtenAs) throws CodecException {
+        return otherVersions(input, writtenAs, _ -> {});
+    }
+
+    /** Also passes the value to {@code reader}, if this node can read it. */
+    public List<String> otherVersions(Input input, ClassShapes writtenAs, Consumer<Object> reader)
+            throws CodecException {
         int end = codec.positionAfter(input, 1);
         VersionDifferences differences = VersionDifferences.comparingValues();
         try {
-            codec.read(input, writtenAs, differences);
+            reader.accept(codec.read(input, writtenAs, differences));
         } catch (CodecException e) {
             e.unknown().ifPresent(omission -> differences.onOtherVersion(omission.text(), false));
         }

@@ -1,12 +1,18 @@
 package org.uitto.replicated.internal.events;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.uitto.history.EventPage;
+import org.uitto.kryo.KryoCodec;
+import org.uitto.kryo.KryoSerializationException;
+import org.uitto.kryo.StoredValue;
+import org.uitto.kryo.internal.release.VersionDifferences;
 import org.uitto.replicated.internal.codec.ValueCodec;
 import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.codec.ValueVersions;
+import org.uitto.replicated.internal.machine.EntityAddressing;
 
 /**
  * The classes of which a replica's log and retained events have other versions. The replica reports those that it applies. The events before
@@ -15,11 +21,14 @@ import org.uitto.replicated.internal.codec.ValueVersions;
 public final class EventVersions {
 
     private final ValueCodec codec;
+    private final EntityAddressing entities;
     private final Map<String, Long> lastIndexByClass = new HashMap<>();
+    private final Set<String> ofRebuiltStates = new HashSet<>();
     private long nextIndex = 1;
-    private long snapshotIndex;
+    private long lastIndex;
 
-    public EventVersions(ValueCodec codec) {
+    public EventVersions(ValueCodec codec, EntityAddressing entities) {
+        this.entities = entities;
         this.codec = codec;
     }
 
@@ -28,13 +37,13 @@ public final class EventVersions {
         lastIndexByClass.merge(className, index, Math::max);
     }
 
-    /** Records that the events up to {@code index} were not applied. */
-    public void onRestored(long index) {
-        snapshotIndex = Math.max(snapshotIndex, index);
+    /** Extends the events that are read here, because they were not applied, or may hold rebuilt states. */
+    public void checkUpTo(long index) {
+        lastIndex = Math.max(lastIndex, index);
     }
 
     public boolean isComplete() {
-        return nextIndex > snapshotIndex;
+        return nextIndex > lastIndex;
     }
 
     /** Returns the index of the page to read next. Once all are checked, the first page shows which events are gone. */
@@ -44,6 +53,11 @@ public final class EventVersions {
 
     public Set<String> classNames() {
         return lastIndexByClass.keySet();
+    }
+
+    /** Returns the classes of which a rebuild or a repair has logged other versions. Readers of events skip these. */
+    public Set<String> classNamesOfRebuiltStates() {
+        return ofRebuiltStates;
     }
 
     /** Checks the reply to a request for {@code index}. */
@@ -63,8 +77,24 @@ public final class EventVersions {
     private void check(EventPage page) throws CodecException {
         EventPageCodec.read(page, codec, (index, _, input, end, schemas) -> {
             while (input.position() < end) {
-                new ValueVersions(codec).otherVersions(input, schemas).forEach(name -> add(name, index));
+                new ValueVersions(codec)
+                        .otherVersions(
+                                input,
+                                schemas,
+                                event -> entities.rebuiltStateIn(event).ifPresent(this::checkState))
+                        .forEach(name -> add(name, index));
             }
         });
+    }
+
+    private void checkState(byte[] bytes) {
+        KryoCodec kryo = KryoCodec.get(codec.system());
+        VersionDifferences differences = VersionDifferences.comparingValues();
+        try {
+            StoredValue.ofBytes(bytes, kryo).value(kryo, differences);
+        } catch (KryoSerializationException _) {
+            differences.onOtherVersion("a rebuilt state that this release refuses", false);
+        }
+        ofRebuiltStates.addAll(differences.classNames());
     }
 }

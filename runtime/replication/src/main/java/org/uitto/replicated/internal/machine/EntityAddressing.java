@@ -70,6 +70,11 @@ public interface EntityAddressing {
         return Optional.empty();
     }
 
+    /** Returns the state that a rebuild or a repair has logged in {@code event}, as the bytes of a {@link StoredValue}. */
+    default Optional<byte[]> rebuiltStateIn(Object event) {
+        return Optional.empty();
+    }
+
     default Placement placementOf(Object state, String group) {
         return new Placement(group, Optional.of(Slices.ALL), false, () -> List.of(new Route(group, Slices.ALL)));
     }

@@ -9,6 +9,7 @@ import org.uitto.kryo.internal.schema.ClassSchema;
 import org.uitto.replicated.PartStatus;
 import org.uitto.replicated.internal.codec.PerTermEventSchemas;
 import org.uitto.replicated.internal.codec.ValueCodec;
+import org.uitto.replicated.internal.machine.EntityAddressing;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.session.Sessions;
 
@@ -27,6 +28,8 @@ public interface AppliedState<State> {
     Sessions sessions();
 
     ValueCodec codec();
+
+    EntityAddressing entities();
 
     /** Returns the index of the last applied entry; 0 before the first. */
     long index();

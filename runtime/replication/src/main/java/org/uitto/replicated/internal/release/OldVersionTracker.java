@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -26,6 +25,7 @@ import org.uitto.replicated.internal.events.EventVersions;
 import org.uitto.replicated.internal.machine.StateStore;
 import org.uitto.replicated.internal.machine.UnreadableValues;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
+import org.uitto.role.LogStatus;
 
 /**
  * Finds the old versions of the application's classes in all places where a replica stores them, for its status. It
@@ -58,6 +58,7 @@ final class OldVersionTracker implements VersionObserver {
     private @Nullable StoredValueCheck running;
     private @Nullable StoredValueCheck finished;
     private long restoredIndex;
+    private long lastOldStateIndex;
     private long restMillis;
     private boolean isResting;
     private boolean isReadingEvents;
@@ -90,7 +91,7 @@ final class OldVersionTracker implements VersionObserver {
         this.snapshots = checks.setup.snapshots();
         this.account = checks.setup.budget().newAccount();
         this.classes = KryoCodec.get(context.getSystem()).versions();
-        this.events = new EventVersions(applied.codec());
+        this.events = new EventVersions(applied.codec(), applied.entities());
     }
 
     @Override
@@ -106,13 +107,14 @@ final class OldVersionTracker implements VersionObserver {
         hasNewerData |= isNewer; // A snapshot of this node might lack data.
         applied.classes().add(className);
 
+        lastOldStateIndex = applied.index();
         replacedAtIndex.put(className, Math.max(applied.index(), Math.max(restoredIndex, snapshots.latestIndex()) + 1));
     }
 
     @Override
     public void onRestoring(long index) {
         checks.rollout.onRestoring();
-        events.onRestored(index);
+        events.checkUpTo(index);
         restoredIndex = index;
         hasStartedSnapshot = false;
         hasNewerData = false;
@@ -239,20 +241,26 @@ final class OldVersionTracker implements VersionObserver {
     }
 
     /**
-     * Returns what is known, and starts the checks that are due.
-     *
-     * @param snapshot the position of the last durable snapshot
+     * Returns what is known, and starts the checks that are due. Rebuilt states count only while the log is whole, because a new member then
+     * applies them instead of a snapshot.
      */
-    OldVersions status(Optional<LogPosition> snapshot) {
-
+    OldVersions status(LogStatus log) {
+        boolean isLogWhole = log.base().index() == 0;
+        if (isLogWhole) {
+            events.checkUpTo(lastOldStateIndex);
+        }
         StateStore.Versions stored = applied.storeVersions();
         refresh();
         replacedAtIndex
                 .values()
-                .removeIf(index -> index <= snapshot.map(LogPosition::index).orElse(0L));
+                .removeIf(
+                        index -> index <= log.snapshot().map(LogPosition::index).orElse(0L));
         List<Use> found = new ArrayList<>(finished == null ? Set.of() : finished.found);
         replacedAtIndex.keySet().forEach(name -> found.add(new Use(name, Place.SNAPSHOT)));
         events.classNames().forEach(name -> found.add(new Use(name, Place.EVENTS)));
+        if (isLogWhole) {
+            events.classNamesOfRebuiltStates().forEach(name -> found.add(new Use(name, Place.EVENTS)));
+        }
         stored.onDisk().forEach(name -> found.add(new Use(name, Place.DISK_STORE)));
         return new OldVersions(
                 isCheckedInThisTerm()

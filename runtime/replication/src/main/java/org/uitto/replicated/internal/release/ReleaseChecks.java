@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.uitto.log.GroupId;
-import org.uitto.log.LogPosition;
 import org.uitto.log.ProtocolVersion;
 import org.uitto.replicated.OldVersions;
 import org.uitto.replicated.PartStatus;
@@ -19,6 +18,7 @@ import org.uitto.replicated.internal.protocol.StateComparisonMessage.ReleaseRepo
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.UseQuery;
 import org.uitto.replicated.internal.protocol.StateComparisonMessage.UseReply;
 import org.uitto.role.GroupStatus;
+import org.uitto.role.LogStatus;
 import org.uitto.role.internal.AgreedProtocolVersion;
 
 /** All checks of the application's release for one state machine of a replica. Belongs to the replica's thread. */
@@ -204,8 +204,8 @@ public final class ReleaseChecks<State> {
     }
 
     /** See {@link OldVersionTracker#status}. */
-    public OldVersions oldVersions(Optional<LogPosition> snapshot) {
-        return versions.status(snapshot);
+    public OldVersions oldVersions(LogStatus log) {
+        return versions.status(log);
     }
 
     public ReleaseStatus status() {

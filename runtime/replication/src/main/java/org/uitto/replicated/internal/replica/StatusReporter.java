@@ -104,7 +104,7 @@ final class StatusReporter<Event, State> {
                 skipped.isBehind() ? "" : digest,
                 machine.failures(applied.state()),
                 memory.reached(),
-                release.oldVersions(group.log().snapshot()),
+                release.oldVersions(group.log()),
                 views(),
                 release.status(),
                 applied.partStatuses());

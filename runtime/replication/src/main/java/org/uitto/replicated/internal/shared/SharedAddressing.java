@@ -119,6 +119,11 @@ public final class SharedAddressing implements EntityAddressing {
     }
 
     @Override
+    public Optional<byte[]> rebuiltStateIn(Object event) {
+        return ofAnyPart.rebuiltStateIn(InPart.unwrap(event));
+    }
+
+    @Override
     public MoveRole moveRoleOf(Object content) {
         return ofAnyPart.moveRoleOf(content);
     }

@@ -144,6 +144,11 @@ public final class CommittedState<Event, State> implements AppliedState<State> {
     }
 
     @Override
+    public EntityAddressing entities() {
+        return entities;
+    }
+
+    @Override
     public long replayEnd() {
         return reader.replayEndsAtIndex;
     }

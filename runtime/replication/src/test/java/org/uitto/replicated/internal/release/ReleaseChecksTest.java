@@ -145,14 +145,14 @@ class ReleaseChecksTest {
     void onlyTheFirstCheckOfTheStashCountsAsStarting() throws KryoSerializationException {
         StoredValue command = StoredValue.of(KryoCodec.get(KIT.system()).rest("command"));
         state = new Stash(Collections.nCopies(2_000, command), Rows.EMPTY);
-        checks.versions.status(Optional.empty());
+        checks.versions.status(Statuses.follower(LogPosition.ZERO).log());
         assertTrue(checks.status().isChecking());
         while (!timers.isEmpty()) {
             run(timers.remove());
         }
 
         term++;
-        checks.versions.status(Optional.empty());
+        checks.versions.status(Statuses.follower(LogPosition.ZERO).log());
 
         assertTrue(checks.versions.isCheckingCommands());
         assertFalse(checks.status().isChecking());
@@ -215,6 +215,7 @@ class ReleaseChecksTest {
         ValueCodec codec = new ValueCodec(KIT.system());
         AppliedState<Object> applied = stub(AppliedState.class, (name, _) -> switch (name) {
             case "codec" -> codec;
+            case "entities" -> EntityAddressing.NONE;
             case "state" -> state;
             case "partStates" -> Map.of("", state);
             case "partStatuses" -> parts;

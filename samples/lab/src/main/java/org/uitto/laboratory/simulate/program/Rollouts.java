@@ -170,6 +170,10 @@ final class Rollouts {
                 awaitDeletedCopies(new GroupId(group), members);
             }
             commands.forgetBackups();
+            if (program.has(Operation.REBUILD) && hasOldRebuiltStates()) {
+                cluster.count("RELEASE: MIGRATION KEPT");
+                next.remove(Edit.REMOVE_MIGRATION);
+            }
         }
         List<NodeId> machines = new ArrayList<>();
         Stream.concat(cluster.nodes().stream(), Stream.of(SimulatedCluster.OPERATOR))
@@ -511,6 +515,15 @@ final class Rollouts {
                     return isDone;
                 },
                 () -> group + " on " + node + ": " + status.get());
+    }
+
+    /** The status lists these among the events, and a new member would apply them. */
+    private boolean hasOldRebuiltStates() {
+        return commands.groups().stream()
+                .flatMap(group -> membersOf(group).stream().flatMap(node -> commands.status(node, group).stream()))
+                .flatMap(status -> status.oldVersions().found().stream())
+                .anyMatch(use ->
+                        use.place() == Place.EVENTS && use.className().startsWith(VersionedState.class.getName()));
     }
 
     /** Gives former members the time to delete their copies, which the status does not cover. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -30,21 +31,31 @@ public final class CodeChecksum {
      */
     private static final String FORMAT = "2-";
 
-    /** Caches the checksums by behavior class and root classes, because one behavior may have thousands of replicas. */
+    /**
+     * Caches the checksums by root classes, because one behavior may have thousands of replicas. Each is kept with the root of the innermost class
+     * loader, which it would otherwise keep from being unloaded.
+     */
     private static final ClassValue<Map<List<Class<?>>, Code>> CACHE = new ClassValue<>() {
         @Override
-        protected Map<List<Class<?>>, Code> computeValue(Class<?> behavior) {
+        protected Map<List<Class<?>>, Code> computeValue(Class<?> root) {
             return new ConcurrentHashMap<>();
         }
     };
 
     private final List<Class<?>> roots;
+    private final Class<?> innermostRoot;
 
     private record Code(Collection<Class<?>> classes, String checksum) {}
 
     /** @param roots the class of the behavior, and then the other classes that determine the state */
     public CodeChecksum(List<Class<?>> roots) {
         this.roots = List.copyOf(roots);
+        this.innermostRoot = Collections.max(roots, Comparator.comparingLong(CodeChecksum::loaderDepthOf));
+    }
+
+    private static long loaderDepthOf(Class<?> type) {
+        return Stream.iterate(type.getClassLoader(), Objects::nonNull, ClassLoader::getParent)
+                .count();
     }
 
     /** Returns the checksum of {@code state}, which is comparable only between nodes with the same code. */
@@ -69,7 +80,7 @@ public final class CodeChecksum {
      * Returns the classes and their checksum, which is the same on every node for the same code. The first call reads all class files.
      */
     private Code code() {
-        return CACHE.get(roots.getFirst()).computeIfAbsent(roots, _ -> {
+        return CACHE.get(innermostRoot).computeIfAbsent(roots, _ -> {
             Collection<Class<?>> classes = all();
             return new Code(classes, FORMAT + checksumOf(classes));
         });

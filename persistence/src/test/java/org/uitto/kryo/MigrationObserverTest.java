@@ -498,6 +498,24 @@ final class MigrationObserverTest {
     @NotMigrated("euros")
     record RolledBack(int euros, long cents) {}
 
+    @SchemaVersion(3)
+    record DeclaredAgain(int euros, long cents) {
+        DeclaredAgain {
+            cents = cents == 0 ? euros * 100L : cents;
+        }
+    }
+
+    @Test
+    void aMigrationNeedsTheNextVersionAfterARollbackThatKeptItsVersion() throws Exception {
+        KryoCodec second = current(release(Declared.class));
+        read(StoredValue.of(release(Added.class).rest(new Added(5, 0))), second);
+        KryoCodec rollback = current(after(second, RolledBack.class));
+        StoredValue unfilled = StoredValue.of(rollback.rest(new RolledBack(7, 0)));
+
+        assertRefused(unfilled, current(after(rollback, Declared.class)), "@SchemaVersion(3)");
+        assertEquals(new DeclaredAgain(7, 700), read(unfilled, current(after(rollback, DeclaredAgain.class))));
+    }
+
     @Test
     void aFieldThatAnEarlierReleaseHasFilledNeedsThatCode() throws Exception {
         for (Record value : List.of(new Added(5, 0), new Euros(5))) {

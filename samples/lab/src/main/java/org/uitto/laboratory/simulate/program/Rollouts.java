@@ -211,6 +211,9 @@ final class Rollouts {
             }
             if (!deploy(before, updated, removes && !hasCompletePeer)) {
                 cluster.count("RELEASE: ROLLBACK REFUSED");
+                if (before.contains(Edit.KEEP_VERSION)) { // The rollback has stored the version without the field.
+                    next.add(Edit.KEEP_VERSION);
+                }
                 cluster.nodes().forEach(node -> restart(node, next));
                 deploy(next, List.of(SimulatedCluster.OPERATOR));
             } else if (fills && !cluster.setup().hasFaults()) { // The next release may fill the field again.
@@ -519,11 +522,11 @@ final class Rollouts {
 
     /** The status lists these among the events, and a new member would apply them. */
     private boolean hasOldRebuiltStates() {
+        Class<?> migrated = program.has(Feature.JACKSON) ? VersionedState.class : VersionedState.Sum1.class;
         return commands.groups().stream()
                 .flatMap(group -> membersOf(group).stream().flatMap(node -> commands.status(node, group).stream()))
                 .flatMap(status -> status.oldVersions().found().stream())
-                .anyMatch(use ->
-                        use.place() == Place.EVENTS && use.className().startsWith(VersionedState.class.getName()));
+                .anyMatch(use -> use.place() == Place.EVENTS && use.className().equals(migrated.getName()));
     }
 
     /** Gives former members the time to delete their copies, which the status does not cover. */

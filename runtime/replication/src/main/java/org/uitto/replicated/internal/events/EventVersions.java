@@ -15,8 +15,8 @@ import org.uitto.replicated.internal.codec.ValueVersions;
 import org.uitto.replicated.internal.machine.EntityAddressing;
 
 /**
- * The classes of which a replica's log and retained events have other versions. The replica reports those that it applies. The events before
- * its snapshot are read here, page by page. Not thread-safe.
+ * The classes of which a replica's log and retained events have other versions. The replica reports the events that it applies. Those before
+ * its snapshot, and the states that a rebuild or a repair has logged, are read here, page by page. Not thread-safe.
  */
 public final class EventVersions {
 
@@ -26,6 +26,7 @@ public final class EventVersions {
     private final Set<String> ofRebuiltStates = new HashSet<>();
     private long nextIndex = 1;
     private long lastIndex;
+    private boolean isCompacted;
 
     public EventVersions(ValueCodec codec, EntityAddressing entities) {
         this.entities = entities;
@@ -40,6 +41,12 @@ public final class EventVersions {
     /** Extends the events that are read here, because they were not applied, or may hold rebuilt states. */
     public void checkUpTo(long index) {
         lastIndex = Math.max(lastIndex, index);
+    }
+
+    /** Forgets the rebuilt states. A new member now gets a snapshot, and applies none of them. */
+    public void onLogCompacted() {
+        isCompacted = true;
+        ofRebuiltStates.clear();
     }
 
     public boolean isComplete() {
@@ -78,13 +85,16 @@ public final class EventVersions {
         EventPageCodec.read(page, codec, (index, _, input, end, schemas) -> {
             while (input.position() < end) {
                 new ValueVersions(codec)
-                        .otherVersions(
-                                input,
-                                schemas,
-                                event -> entities.rebuiltStateIn(event).ifPresent(this::checkState))
+                        .otherVersions(input, schemas, this::checkRebuiltState)
                         .forEach(name -> add(name, index));
             }
         });
+    }
+
+    private void checkRebuiltState(Object event) {
+        if (!isCompacted) {
+            entities.rebuiltStateIn(event).ifPresent(this::checkState);
+        }
     }
 
     private void checkState(byte[] bytes) {

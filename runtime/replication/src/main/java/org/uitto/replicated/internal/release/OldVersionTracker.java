@@ -201,8 +201,7 @@ final class OldVersionTracker implements VersionObserver {
 
     private void startSnapshotIfDue(boolean hasOldData, boolean isRewriting) {
         boolean hasFoundMigration = events.isComplete() && !isRewriting && classes.count() != recordedCount;
-        boolean hasLaterOldStates = hasOldData
-                && !isRewriting
+        boolean hasLaterOldStates = !isRewriting
                 && snapshotTerm != applied.schemas().term()
                 && replacedAtIndex.values().stream().anyMatch(index -> index > snapshots.latestIndex());
         if (namesOtherRemovals
@@ -240,14 +239,12 @@ final class OldVersionTracker implements VersionObserver {
         return isCheckingCommands && finished == null;
     }
 
-    /**
-     * Returns what is known, and starts the checks that are due. Rebuilt states count only while the log is whole, because a new member then
-     * applies them instead of a snapshot.
-     */
+    /** Returns what is known, and starts the checks that are due. */
     OldVersions status(LogStatus log) {
-        boolean isLogWhole = log.base().index() == 0;
-        if (isLogWhole) {
+        if (log.base().index() == 0) {
             events.checkUpTo(lastOldStateIndex);
+        } else {
+            events.onLogCompacted();
         }
         StateStore.Versions stored = applied.storeVersions();
         refresh();
@@ -258,9 +255,7 @@ final class OldVersionTracker implements VersionObserver {
         List<Use> found = new ArrayList<>(finished == null ? Set.of() : finished.found);
         replacedAtIndex.keySet().forEach(name -> found.add(new Use(name, Place.SNAPSHOT)));
         events.classNames().forEach(name -> found.add(new Use(name, Place.EVENTS)));
-        if (isLogWhole) {
-            events.classNamesOfRebuiltStates().forEach(name -> found.add(new Use(name, Place.EVENTS)));
-        }
+        events.classNamesOfRebuiltStates().forEach(name -> found.add(new Use(name, Place.EVENTS)));
         stored.onDisk().forEach(name -> found.add(new Use(name, Place.DISK_STORE)));
         return new OldVersions(
                 isCheckedInThisTerm()

@@ -451,7 +451,7 @@ public final class TypePlacement implements TypeLocations {
                             isWaiting = false;
                             if (failure == null) {
                                 next.accept(result);
-                            } else {
+                            } else if (!pending.isEmpty()) {
                                 environment
                                         .log()
                                         .warn(

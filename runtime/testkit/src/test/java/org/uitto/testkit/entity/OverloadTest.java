@@ -148,6 +148,7 @@ class OverloadTest {
         final List<Integer> handled = new ArrayList<>();
         final List<Outcome> outcomes = new ArrayList<>();
         int sentCount;
+        boolean isRepeating = true;
 
         Load(EntityRun run) {
             this.run = run;
@@ -191,6 +192,15 @@ class OverloadTest {
                 }
                 world.runFor(COST);
             }
+        }
+
+        /** Starts a caller that sends its next request when the last one is served. */
+        void repeat(IntFunction<CompletionStage<?>> requests) {
+            var _ = send(requests).thenAccept(kind -> {
+                if (isRepeating && kind.equals(SERVED)) {
+                    repeat(requests);
+                }
+            });
         }
 
         void awaitAll() {
@@ -316,6 +326,34 @@ class OverloadTest {
 
             load.assertThroughput(7);
             assertEquals(Set.of(SERVED, REFUSED), load.counts().keySet(), load.counts()::toString);
+        });
+    }
+
+    /** The batches shrink at first, as for costly requests, so their rate is far below the capacity. */
+    @ParameterizedTest
+    @CsvSource({
+        "READ, 50, 600",
+        "READ, 30, 1000",
+        "READ, 50, 1500",
+        "COMMAND, 150, 1000",
+        "COMMAND, 10, 1500",
+        "COMMAND, 50, 2500"
+    })
+    void aRoundTripThatBecomesSlowIsNoOverload(Kind kind, int callerCount, int delayMillis) {
+        check(load -> {
+            for (int i = 0; i < callerCount; i++) {
+                load.repeat(load.requests(kind, TIMEOUT));
+            }
+            load.world.runFor(Duration.ofSeconds(3));
+
+            for (NodeId node : load.run.cluster().nodes()) {
+                load.run.cluster().faults().slowLink(EntityTypesCluster.CLIENT, node, Duration.ofMillis(delayMillis));
+            }
+            load.world.runFor(Duration.ofSeconds(30));
+            load.isRepeating = false;
+            load.awaitAll();
+
+            assertEquals(Set.of(SERVED), load.counts().keySet(), load.counts()::toString);
         });
     }
 

@@ -50,11 +50,18 @@ final class BatchSizer {
         completedAtNanos = nowNanos;
         if (!batch.wasRecalled()) {
             roundTripNanos = nanos;
-            baseNanos = size == 1 ? nanos : Math.min(baseNanos, nanos);
         }
-        long fitting = Math.min(
-                size * (targetNanos + 2 * baseNanos) / nanos,
-                size * MAX_RESULT_BYTES / Math.max(1, batch.resultBytes()));
+        // The results of a repeated batch may answer an earlier attempt, so its time is only a lower bound.
+        if (!batch.wasRecalled() && batch.sendCount() <= 1) {
+            baseNanos = size == 1 ? nanos : Math.min(baseNanos, nanos);
+        } else if (size == 1) {
+            baseNanos = Math.max(baseNanos, nanos);
+        }
+        long inTime = size * (targetNanos + 2 * baseNanos) / nanos;
+        if (size > 1 && nanos < 1.25 * baseNanos) { // Its further requests have cost next to nothing.
+            inTime = Math.max(inTime, (long) MAX_GROWTH * size);
+        }
+        long fitting = Math.min(inTime, size * MAX_RESULT_BYTES / Math.max(1, batch.resultBytes()));
         if (fitting < size) {
             limit = Math.clamp(Math.min(fitting, size / 2), 1, limit);
         } else if (!batch.wasRecalled()) {

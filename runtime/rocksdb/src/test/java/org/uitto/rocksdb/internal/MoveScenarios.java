@@ -770,7 +770,7 @@ abstract class MoveScenarios {
         join(move(system, BOX, "own"));
         join(move(system, BOX, "main"));
         stop("a");
-        ActorSystem<Void> without = startSystem("a", "");
+        ActorSystem<Void> without = startSystem("a", "uitto.entities.absent-types = [Box, Member]");
         initSink(without);
         awaitItems(without, SINK, "carl", List.of());
 
@@ -779,7 +779,7 @@ abstract class MoveScenarios {
         stop("a");
         assertFalse(FileSearch.isInAnyFile(folder, "Qz7Xw9Kv3J"));
 
-        ActorSystem<Void> again = start("a", "uitto.entities.shared-log = none");
+        ActorSystem<Void> again = start("a", "uitto.entities { shared-log = none, absent-types = [Sink] }");
         join(add(again, "anna", "new"));
         for (String place : List.of("other", "main")) { // The log has retired the next name.
             join(move(again, BOX, place));

@@ -87,7 +87,7 @@ final class DelegatedValueCheck {
         if (JacksonMapper.isUsedBy(stored.serializer())
                 && (isMessage || (listener != null && bindings.delegateFor(value) != null))) {
             JacksonSignature own = signatureOf(value.getClass(), stored.serializer());
-            boolean isSameVersion = stored.manifest().equals(bindings.manifestOf(stored.serializer(), value));
+            boolean isSameVersion = stored.isSameVersion(bindings.manifestOf(stored.serializer(), value));
             if (!isSameVersion || !own.isIn(writtenAs::find)) {
                 JacksonSignature.Writer writer = own.writerOf(stored.manifest(), writtenAs::find);
                 checkStructure(value, stored, bytes, writer, listener);

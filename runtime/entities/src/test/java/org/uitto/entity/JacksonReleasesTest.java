@@ -179,6 +179,33 @@ class JacksonReleasesTest extends JacksonReleasesFixture {
         assertEquals("Account[credit=500]", read(newer, release(CREDIT)));
     }
 
+    /** The manifest of such a release has the suffix {@code #1}, and no migration runs between the two. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        record Account(long credit) { %s }    | record Account(long balance) {}     | credit no longer exists
+        record Account(long credit) {}        | record Account(long balance) { %s } | credit no longer exists
+        @Removed("fee") record Account(long credit) { %s } | record Account(long credit, long fee) {} | fee
+        """)
+    void aReleaseThatOnlyPreparesAMigrationIsCheckedLikeAnyOther(String written, String reading, String reason)
+            throws Exception {
+        String preparing = """
+                public static class Migration extends org.apache.pekko.serialization.jackson.JacksonMigration {
+                    public int currentVersion() { return 1; }
+                    public int supportedForwardVersion() { return 2; }
+                    public JsonNode transform(int from, JsonNode json) { return json; }
+                }""";
+        String first = "record Account(long credit, long fee) {}";
+        KryoCodec earlier = release(first);
+        store(earlier, first, "{'credit':1}");
+        String source = written.formatted(preparing);
+        KryoCodec writer = release(source, earlier);
+
+        StoredValue value = store(writer, source, "{'credit':500}");
+
+        assertEquals("Account[credit=500]", read(value, release(CREDIT, writer)));
+        assertRefused(value, release(reading.formatted(preparing), writer), reason);
+    }
+
     @Test
     void theContentOfAnOptionalIsCheckedToo() throws Exception {
         KryoCodec writer = release(CREDIT);

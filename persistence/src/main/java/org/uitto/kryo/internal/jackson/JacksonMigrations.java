@@ -40,6 +40,13 @@ public final class JacksonMigrations {
         public int version() {
             return versionIn(manifest);
         }
+
+        /** Returns whether another manifest names the same class and version. Version 1 has a suffix only if the class has a migration. */
+        public boolean isSameVersion(String other) {
+            return manifest.equals(other)
+                    || (version() == versionIn(other)
+                            && JacksonMapper.classNameIn(manifest).equals(JacksonMapper.classNameIn(other)));
+        }
     }
 
     private final ExtendedActorSystem system;

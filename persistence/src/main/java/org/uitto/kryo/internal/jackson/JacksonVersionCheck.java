@@ -225,7 +225,7 @@ public final class JacksonVersionCheck {
             VersionListener listener) {
         LocalClass local = classOf(own, value).orElse(null);
         if (local == null
-                || !local.manifest.equals(stored.manifest())
+                || !stored.isSameVersion(local.manifest)
                 || local.differences().isEmpty()) {
             return Optional.empty();
         }

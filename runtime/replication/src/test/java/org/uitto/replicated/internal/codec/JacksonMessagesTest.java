@@ -221,6 +221,7 @@ class JacksonMessagesTest {
         Deposit | {'cents':5,'fee':1} | unknown property fee
         Order   | {'amount':5,'fee':1,'note':'a','total':6} | unknown property note
         Order   | {'amount':5,'fee':1,'note':'a'} | unknown property note
+        Deposit#1 | {'cents':5,'fee':1} | unknown property fee
         Deposit#2 | {'cents':5} | no JacksonMigration
         Note#2    | {'text':'a'} | no JacksonMigration
         """)

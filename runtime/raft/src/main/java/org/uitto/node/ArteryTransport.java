@@ -66,14 +66,14 @@ public final class ArteryTransport implements PeerTransport {
      *
      * @param nodes the configured nodes that are not initial members of the group
      * @param time see {@link PeerTransport#discoveryTime()}
-     * @param unconfirmed see {@link PeerTransport#unconfirmedNodes()}
+     * @param obstacle see {@link PeerTransport#bootstrapObstacle()}
      * @param isNonMember see {@link PeerTransport#isConfirmedNonMember()}
      * @param admits see {@link PeerTransport#admits}
      */
     public record Discovery(
             List<Contact> nodes,
             Supplier<Duration> time,
-            Supplier<List<String>> unconfirmed,
+            Supplier<Optional<String>> obstacle,
             BooleanSupplier isNonMember,
             BiPredicate<PeerEnvelope, Runnable> admits) {}
 
@@ -154,8 +154,8 @@ public final class ArteryTransport implements PeerTransport {
     }
 
     @Override
-    public List<String> unconfirmedNodes() {
-        return discovery.unconfirmed().get();
+    public Optional<String> bootstrapObstacle() {
+        return discovery.obstacle().get();
     }
 
     @Override

@@ -129,15 +129,28 @@ final class GroupBootstrap {
                                     environment.nanoTime() - startedAtNanos - placement.startDelayNanos(actor.group()));
                     return isAlone || left.compareTo(shortest) < 0 ? shortest : left;
                 },
-                () -> environment.registry().isLoaded()
-                                && !isOutdated(actor, bootstrap)
-                                && !placement.holdsBootstrap(actor.group())
-                        ? Stream.concat(absence.unconfirmed().stream(), senders.unconfirmed().stream())
-                                .distinct()
-                                .toList()
-                        : List.of(settings.self().orElseThrow().toString()),
+                () -> ownObstacle(actor, bootstrap).or(() -> unconfirmedNodes(absence, senders)),
                 nonMember::isConfirmed,
                 senders::admits);
+    }
+
+    private Optional<String> ownObstacle(ReplicaDefinition actor, Configuration bootstrap) {
+        if (!environment.registry().isLoaded()) {
+            return Optional.of("the node has not loaded the addresses of the other nodes from its journal");
+        } else if (isOutdated(actor, bootstrap)) {
+            return Optional.of("its initial members have changed, so the replica starts again");
+        }
+        return placement.bootstrapObstacle(actor.group());
+    }
+
+    private static Optional<String> unconfirmedNodes(GroupAbsenceCheck absence, UnverifiedSenders senders) {
+        List<String> addresses = Stream.concat(absence.unconfirmed().stream(), senders.unconfirmed().stream())
+                .distinct()
+                .toList();
+        return addresses.isEmpty()
+                ? Optional.empty()
+                : Optional.of("it may exist on the nodes at " + addresses + ", which are unreachable or have not loaded"
+                        + " their data. Start them. If they are gone permanently, run \"nodes forget\"");
     }
 
     private List<Contact> nodesOutside(Configuration bootstrap) {

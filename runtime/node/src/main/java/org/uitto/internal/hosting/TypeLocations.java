@@ -1,6 +1,7 @@
 package org.uitto.internal.hosting;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.uitto.internal.census.NodeCensus;
@@ -25,8 +26,8 @@ public interface TypeLocations {
     /** Returns for how long the search for a type has delayed the start of a log; 0 for any other group. */
     long startDelayNanos(GroupId group);
 
-    /** Returns whether a group must not bootstrap, because a shared log may have its type. */
-    boolean holdsBootstrap(GroupId group);
+    /** Returns why a group must not bootstrap: its type may have data in a shared log, or under another name. */
+    Optional<String> bootstrapObstacle(GroupId group);
 
     /**
      * Returns whether {@code node} runs or stores a shared log that may have the type of {@code group}, and starts to

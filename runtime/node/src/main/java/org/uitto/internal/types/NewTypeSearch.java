@@ -30,7 +30,7 @@ import org.uitto.log.GroupId;
  */
 final class NewTypeSearch {
     private static final Duration CENSUS_TIMEOUT = Duration.ofSeconds(1);
-    static final Duration WARNING_DELAY = Duration.ofSeconds(15);
+    private static final Duration WARNING_DELAY = Duration.ofSeconds(15);
 
     private final NodeEnvironment environment;
     private final TypePlacement placement;

@@ -42,7 +42,6 @@ final class PlacedType {
     final Map<String, Long> waitsSinceNanos = new HashMap<>();
 
     String warning = "";
-    volatile boolean hasWarnedOfHold;
 
     PlacedType(HostedType type, int number, long sinceNanos) {
         this.type = type;

@@ -215,20 +215,16 @@ public final class TypePlacement implements TypeLocations {
     }
 
     @Override
-    public boolean holdsBootstrap(GroupId group) {
+    public Optional<String> bootstrapObstacle(GroupId group) {
         PlacedType placed = types.get(group);
-        return placed != null
-                && (placed.phase != Phase.OWN
-                        || !catalogs.isAbsentFrom(remoteLogs.announced(), placed)
-                        || holdsMovedType(placed)
-                        || holds(placed, possibleRename(placed)));
-    }
-
-    /**
-     * Only a replica that has no data asks, so the first group may be lost. It may also have yet to get a leader's log.
-     */
-    private boolean holdsMovedType(PlacedType placed) {
-        return holds(placed, search.lostFirstGroup(placed));
+        if (placed == null) {
+            return Optional.empty();
+        } else if (placed.phase != Phase.OWN || !catalogs.isAbsentFrom(remoteLogs.announced(), placed)) {
+            return Optional.of("a shared log may have its type. Each log needs a leader to rule that out");
+        }
+        // Only a replica that has no data asks, so the first group may be lost. It may also have yet to get a leader's
+        // log.
+        return search.lostFirstGroup(placed).or(() -> possibleRename(placed));
     }
 
     /** Returns why a type without data may be a stored one under another name. For any thread. */
@@ -236,21 +232,12 @@ public final class TypePlacement implements TypeLocations {
         return absentTypes.obstacleTo(placed.group());
     }
 
-    private boolean holds(PlacedType placed, Optional<String> reason) {
-        if (reason.isPresent()
-                && environment.nanoTime() - placed.sinceNanos >= NewTypeSearch.WARNING_DELAY.toNanos()
-                && !placed.hasWarnedOfHold) {
-            placed.hasWarnedOfHold = true;
-            environment.log().warn("{} does not bootstrap: {}.", placed.group(), reason.get());
-        }
-        return reason.isPresent();
-    }
-
     @Override
     public boolean mayShare(NodeCensus node, GroupId group) {
         PlacedType placed = types.get(group);
         return placed != null
-                && (!catalogs.isAbsentFrom(PlacementCensus.logsOn(node), placed) || holdsMovedType(placed));
+                && (!catalogs.isAbsentFrom(PlacementCensus.logsOn(node), placed)
+                        || search.lostFirstGroup(placed).isPresent());
     }
 
     @Override

@@ -31,7 +31,7 @@ final class BootstrapGuard {
     /** Never reset: an outage of the existing group must not permit a second one. */
     private boolean existsElsewhere;
 
-    private boolean hasWarned;
+    private String loggedObstacle = "";
 
     BootstrapGuard(RoleContext node) {
         Duration discoveryTime = node.setup.transport().discoveryTime();
@@ -54,7 +54,7 @@ final class BootstrapGuard {
 
     private boolean isDiscovering() {
         return node.nowNanos() - discoveryEndNanos < 0
-                || !node.setup.transport().unconfirmedNodes().isEmpty()
+                || node.setup.transport().bootstrapObstacle().isPresent()
                 || node.storages().initialVersion() == SenderGroupAndVersion.UNKNOWN_VERSION;
     }
 
@@ -120,7 +120,7 @@ final class BootstrapGuard {
         if (leftNanos <= 0 && isClosed && !existsElsewhere) {
             leftNanos += WARN_AFTER_NANOS; // The replies are usually about to arrive.
             if (leftNanos <= 0) {
-                warnOfUnconfirmedNodes();
+                node.setup.transport().bootstrapObstacle().ifPresent(this::warnOf);
             }
         }
         node.timers.startSingleTimer(
@@ -131,16 +131,15 @@ final class BootstrapGuard {
                         : settings.electionTimeoutMax());
     }
 
-    private void warnOfUnconfirmedNodes() {
-        if (!hasWarned && !node.setup.transport().unconfirmedNodes().isEmpty()) {
-            hasWarned = true;
+    private void warnOf(String obstacle) {
+        if (!obstacle.equals(loggedObstacle)) {
+            loggedObstacle = obstacle;
             node.logger()
                     .warn(
-                            "Node {} does not bootstrap group {} yet: it may exist on the nodes at {}, which are unreachable or have"
-                                    + " not loaded their data. Start them. If they are gone permanently, run \"nodes forget\".",
+                            "Node {} does not bootstrap group {} yet: {}.",
                             node.setup.self(),
                             node.setup.group(),
-                            node.setup.transport().unconfirmedNodes());
+                            obstacle);
         }
     }
 }

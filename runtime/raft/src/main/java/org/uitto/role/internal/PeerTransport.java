@@ -1,7 +1,6 @@
 package org.uitto.role.internal;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -57,9 +56,12 @@ public interface PeerTransport {
         return Duration.ZERO;
     }
 
-    /** Returns the addresses of the nodes that have yet to confirm that they do not have this group, and asks them again. */
-    default List<String> unconfirmedNodes() {
-        return List.of();
+    /**
+     * Returns why this node cannot rule out yet that the group exists, as text for the log. Asks the nodes again that
+     * have yet to confirm that they do not have it.
+     */
+    default Optional<String> bootstrapObstacle() {
+        return Optional.empty();
     }
 
     /** Returns whether the leader has confirmed that this node is not a member, so that it need not call its peers. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.uitto.internal.testing.Waiting.await;
+import static org.uitto.internal.testing.Waiting.waitAtMost;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
@@ -247,7 +248,11 @@ class ErasureTest {
         assertFalse(filesWithSecret().isEmpty());
 
         this.<Boolean>ask(GROUP, replyTo -> new SplitCommand.ReleaseSlices<>(1, replyTo));
-        assertCompletes("ann");
+        // Asks the parent, because the status of an entity needs its owner, and this split has created no group.
+        waitAtMost(PATIENCE)
+                .until(
+                        () -> joined(operations().erasureStatus(GROUP, Optional.of("ann"), PATIENCE)),
+                        new ErasureStatus(true, List.of())::equals);
         assertEquals(List.of(), filesWithSecret());
     }
 

@@ -110,6 +110,9 @@ final class Mutant {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx2g",
+                        // Most detectors end before the optimizing compiler pays off.
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
                         "-cp",
                         String.join(File.pathSeparator, classPath),
                         MutationDetector.class.getName(),

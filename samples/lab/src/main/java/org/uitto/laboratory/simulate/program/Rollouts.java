@@ -196,11 +196,13 @@ final class Rollouts {
             }
             cluster.world().runFor(Duration.ofMillis(random.between(1, 3_000)));
             mayHaveOtherOrigins |= fills || (removes && cluster.setup().isShared());
-            // A canary may be the only member, or may have sent its snapshot to all others.
+            // A canary may be the only member, or may have sent its snapshot to all others. Before protocol
+            // version 9, it also logs values that the others cannot read.
             boolean hasCompletePeer = isCanary
                     && !cluster.setup().hasFaults()
                     && cluster.setup().members().size() > 2
-                    && !program.has(Operation.MOVE);
+                    && !program.has(Operation.MOVE)
+                    && !program.has(Operation.UPGRADE);
             setRollingBack(!hasCompletePeer);
             if (fills && !hasCompletePeer && !program.has(Feature.JACKSON)) {
                 before.add(Edit.KEEP_VERSION);

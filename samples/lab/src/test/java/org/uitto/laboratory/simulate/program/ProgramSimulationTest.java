@@ -39,6 +39,14 @@ class ProgramSimulationTest {
                 .containsAll(List.of("OPERATION: UPDATE", "PROGRAM: REPAIR", "PROGRAM: OPERATOR_DELETE")));
     }
 
+    /** Before protocol version 9, a canary that leads does not ask the other voters. */
+    @Tag("thorough")
+    @Test
+    void theRollbackOfACanaryKeepsTheVersionThatItHasLogged() {
+        assertTrue(run(612_909_179, 612_909_179)
+                .containsAll(List.of("RELEASE: CANARY ROLLED BACK", "RELEASE: KEEP_VERSION")));
+    }
+
     @Tag("long")
     @Test
     void aSearchMatchesTheModelAndMakesEveryChoice() {

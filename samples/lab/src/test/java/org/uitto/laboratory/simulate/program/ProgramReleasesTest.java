@@ -24,6 +24,10 @@ class ProgramReleasesTest {
     /** A seed of the releases that uses Jackson. The timed search starts there, because a slow machine runs only a few. */
     private static final long JACKSON_SEED = 1_088;
 
+    /** Only a run with a shared log makes these, so {@link SharedLogSimulationTest} expects them. */
+    private static final Set<Edit> SHARED_LOG_EDITS =
+            Set.of(Edit.ADD_SHARED_LOG, Edit.REMOVE_SHARED_LOG, Edit.CHANGE_PROCEDURE, Edit.REPLACE_PROCEDURE);
+
     static Set<String> runReleases(long firstSeed, long lastSeed) {
         return LongStream.rangeClosed(firstSeed, lastSeed)
                 .mapToObj(ClusterPreset.RELEASES::run)
@@ -50,7 +54,7 @@ class ProgramReleasesTest {
     private static void assertEveryKindOfRelease(Set<String> choices) {
         Stream.concat(
                         Stream.of(Edit.values())
-                                .filter(edit -> edit != Edit.ADD_SHARED_LOG && edit != Edit.REMOVE_SHARED_LOG)
+                                .filter(edit -> !SHARED_LOG_EDITS.contains(edit))
                                 .map(Edit::name),
                         Stream.of(
                                 "ROLLED BACK",

@@ -39,7 +39,7 @@ public final class LoggedLines implements AutoCloseable {
     }
 
     /** Waits for a line whose start matches the regular expression {@code beginning}. */
-    void await(String beginning) {
+    public void await(String beginning) {
         waitAtMost(Duration.ofMinutes(1))
                 .timeoutMessage(() -> "No line begins with " + beginning + ": " + lines)
                 .until(() -> lines.stream().anyMatch(line -> line.matches(beginning + ".*")));

@@ -184,7 +184,7 @@ class JacksonReleasesTest extends JacksonReleasesFixture {
     @CsvSource(delimiter = '|', textBlock = """
         record Account(long credit) { %s }    | record Account(long balance) {}     | credit no longer exists
         record Account(long credit) {}        | record Account(long balance) { %s } | credit no longer exists
-        @Removed("fee") record Account(long credit) { %s } | record Account(long credit, long fee) {} | has written data without it
+        @Removed("fee") record Account(long credit) { %s } | record Account(long credit, long fee) {} | fee, and has written data without it
         """)
     void aReleaseThatOnlyPreparesAMigrationIsCheckedLikeAnyOther(String written, String reading, String reason)
             throws Exception {

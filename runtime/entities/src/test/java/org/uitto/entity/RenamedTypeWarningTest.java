@@ -1,7 +1,6 @@
 package org.uitto.entity;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.uitto.internal.testing.Waiting.await;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,9 +40,8 @@ class RenamedTypeWarningTest {
 
             init(cluster.startNode("a", disk), EntityTypeKey.create(Notebook.Command.class, "Diary"));
 
-            String warning =
-                    "Node a does not bootstrap group entities-Diary yet: Diary would start empty, while this node stores Notebook";
-            await().until(lines::all, all -> all.stream().anyMatch(line -> line.startsWith(warning)));
+            lines.await(
+                    "Node a does not bootstrap group entities-Diary yet: Diary would start empty, while this node stores Notebook");
             assertEquals(
                     List.of(),
                     lines.all().stream()

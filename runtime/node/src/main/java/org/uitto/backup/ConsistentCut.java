@@ -22,6 +22,9 @@ import org.uitto.platform.Platform;
  * Extends the groups in a backup, which were copied one after another, to end indexes that agree on durable messages: a message that its receiver
  * has stored was sent, and one that has left its outbox was stored. Relays are the only link between groups, so commit indexes that are read while
  * all relays pause have this property. Blocks its thread.
+ *
+ * <p>An erasure during the backup needs a cut too. It removes events from the histories that are copied after it, also from those of the entity's former
+ * groups, so a log that ends before it would restore the entity without them.
  */
 final class ConsistentCut {
     private static final int MAX_ATTEMPTS = 8;
@@ -59,8 +62,8 @@ final class ConsistentCut {
     private boolean hasAskedForSenders;
     private long followAtNanos;
 
-    /** Whether the cut is made even without durable messages, because its time is needed. */
-    private final boolean isRequired;
+    /** Whether the cut is made even without durable messages, because its time is needed, or after an erasure. */
+    private boolean isRequired;
 
     private Span span = new Span(0, 0);
 
@@ -131,7 +134,7 @@ final class ConsistentCut {
         return span;
     }
 
-    /** Extends all groups to the cut, unless it is not required and none has ever sent a message. */
+    /** Extends all groups to the cut, if it is required, or if one has ever sent a message or lacks an erasure. */
     void complete(NewGroups newGroups, SnapshotCopier snapshots) throws IOException {
         Object groups = null;
         String problem = "";
@@ -140,7 +143,10 @@ final class ConsistentCut {
                 if (!isRequired
                         && senders.isEmpty()
                         && (writer.ends().size() < 2 || currentSenders().isEmpty())) {
-                    return;
+                    if (!mayLackErasure()) {
+                        return;
+                    }
+                    isRequired = true;
                 }
                 Object before = groups == null ? newGroups.copy() : groups;
                 Set<GroupId> paused = currentSenders();
@@ -168,8 +174,18 @@ final class ConsistentCut {
             }
             platform.sleep(RETRY_DELAY.multipliedBy(attempt));
         }
-        throw new UnusableBackupException("Cannot make the backup consistent for durable messages in " + MAX_ATTEMPTS
-                + " attempts: " + problem + ". Run it again when the cluster is stable.");
+        throw new UnusableBackupException("Cannot make the backup consistent for durable messages and erasures in "
+                + MAX_ATTEMPTS + " attempts: " + problem + ". Run it again when the cluster is stable.");
+    }
+
+    private boolean mayLackErasure() {
+        return askAll(writer.ends().keySet(), cluster::committedIndex).entrySet().stream()
+                .anyMatch(committed -> copierOf(committed.getKey())
+                        .mayHaveErasure(writer.endOf(committed.getKey()).after().index(), committed.getValue()));
+    }
+
+    private SnapshotAndLogCopier copierOf(GroupId group) {
+        return new SnapshotAndLogCopier(platform, cluster, group, timeout, unresponsive);
     }
 
     /** Returns the commit index of each group; empty if a pause has ended early. */
@@ -221,7 +237,7 @@ final class ConsistentCut {
     }
 
     private void extend(GroupId group, long lastIndex) throws IOException {
-        SnapshotAndLogCopier copier = new SnapshotAndLogCopier(platform, cluster, group, timeout, unresponsive);
+        SnapshotAndLogCopier copier = copierOf(group);
         if (!compacted.contains(group)
                 && writer.endOf(group).after().index() != lastIndex
                 && !copier.extend(writer, writer.endOf(group), lastIndex)) {

@@ -333,15 +333,23 @@ final class SnapshotAndLogCopier {
     private long erasureIndex(Source source) {
         long snapshotIndex =
                 source.snapshot().map(info -> info.position().index()).orElse(0L);
-        if (snapshotIndex == 0) {
-            return 0;
-        }
+        return snapshotIndex == 0
+                ? 0
+                : erasureIndexes.computeIfAbsent(source, _ -> erasureIndex(source.contact(), snapshotIndex));
+    }
+
+    private long erasureIndex(String contact, long lastIndex) {
         try {
-            return erasureIndexes.computeIfAbsent(
-                    source, _ -> platform.join(cluster.erasureIndex(group, source.contact(), snapshotIndex, timeout)));
+            return platform.join(cluster.erasureIndex(group, contact, lastIndex, timeout));
         } catch (CompletionException noReply) {
-            return snapshotIndex;
+            return lastIndex;
         }
+    }
+
+    /** Returns false if a replica confirms that the log has no erasure after {@code afterIndex}, up to {@code lastIndex}. */
+    boolean mayHaveErasure(long afterIndex, long lastIndex) {
+        return afterIndex < lastIndex
+                && addresses().stream().allMatch(contact -> erasureIndex(contact, lastIndex) > afterIndex);
     }
 
     /** Returns whether the event of an erasure may no longer be kept, without which a last copy cannot filter the pages of {@code base}. */

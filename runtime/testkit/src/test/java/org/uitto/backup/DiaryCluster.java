@@ -3,7 +3,9 @@ package org.uitto.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,6 +58,21 @@ final class DiaryCluster extends SimulatedCluster {
         this.actors = system().system();
         this.platform = Platform.of(actors);
         this.client = startClient();
+    }
+
+    /** Restores a backup into a node of another simulation, which runs these types. */
+    static DiaryCluster restore(BackupChain chain, String... types) throws IOException {
+        DiaryCluster restored = new DiaryCluster(World.ofSeed(2), 1, "");
+        Config node = ConfigFactory.parseString(
+                        "uitto { node = n1, members.n1 = \"n1:1\", backup.restore-partial = on }")
+                .withFallback(restored.actors.settings().config());
+        Restore.through(
+                restored.actors,
+                node,
+                chain,
+                () -> restored.world().disks().of(new NodeId("n1")).storeFiles());
+        restored.release(types);
+        return restored;
     }
 
     private Raft startClient() {

@@ -2,8 +2,6 @@ package org.uitto.backup;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -209,16 +207,7 @@ final class ScheduledBackups implements BackupHost, BackupHost.Lease {
 
     /** Restores a point into another simulation. The {@code types} must have exactly the states and events of an instant within its cut. */
     DiaryCluster assertRestores(RestorePoint point, String... types) throws IOException {
-        DiaryCluster restored = new DiaryCluster(World.ofSeed(2), 1, "");
-        Config node = ConfigFactory.parseString(
-                        "uitto { node = n1, members.n1 = \"n1:1\", backup.restore-partial = on }")
-                .withFallback(restored.actors.settings().config());
-        Restore.through(
-                restored.actors,
-                node,
-                download(point),
-                () -> restored.world().disks().of(new NodeId("n1")).storeFiles());
-        restored.release(types);
+        DiaryCluster restored = DiaryCluster.restore(download(point), types);
         for (String type : types) {
             Map<String, List<String>> actual = restored.linesOf(type);
             Map<String, List<String>> expected = new TreeMap<>();

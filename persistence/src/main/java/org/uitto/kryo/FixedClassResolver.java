@@ -94,7 +94,8 @@ final class FixedClassResolver implements ClassResolver {
 
     @Override
     public @Nullable Registration readClass(Input input) {
-        int position = input.position();
+        ValueCapture capture = ((UittoKryo) Objects.requireNonNull(kryo)).capture();
+        int position = capture.isActive() ? input.position() : 0; // A ChunkedInput would load all its bytes.
         int written = input.readVarInt(true);
         if (written == 0) {
             return null;
@@ -105,7 +106,7 @@ final class FixedClassResolver implements ClassResolver {
                     Omission.ofClass(written - 1),
                     ((UittoKryo) Objects.requireNonNull(kryo)).describeUnknown(written - 1));
         }
-        ((UittoKryo) Objects.requireNonNull(kryo)).capture().onClass(registration, position);
+        capture.onClass(registration, position);
         return registration;
     }
 

@@ -83,7 +83,7 @@ public final class ValueCapture {
     public static @Nullable RestingValue end(Kryo kryo, Input input) {
         UittoKryo own = (UittoKryo) kryo;
         ValueCapture capture = own.capture();
-        boolean hasValue = capture.writtenAs != null && capture.classCount > capture.depth;
+        boolean hasValue = capture.isActive() && capture.classCount > capture.depth;
         capture.cancel();
         return hasValue
                 ? RestingValue.copyOf(
@@ -92,6 +92,10 @@ public final class ValueCapture {
                         input.position(),
                         own.collector().exactSchemas())
                 : null;
+    }
+
+    boolean isActive() {
+        return writtenAs != null;
     }
 
     void cancel() {

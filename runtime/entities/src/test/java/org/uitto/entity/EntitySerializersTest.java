@@ -13,14 +13,19 @@ import com.typesafe.config.ConfigFactory;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.NotSerializableException;
 import java.io.Serializable;
+import java.math.BigInteger;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -128,13 +133,17 @@ class EntitySerializersTest {
 
         /** Returns a host in {@code next} that has restored a snapshot of this one. */
         Host restartedIn(ActorSystem<?> next) throws IOException {
+            return restartedIn(next, ByteArrayInputStream::new);
+        }
+
+        Host restartedIn(ActorSystem<?> next, Function<byte[], InputStream> source) throws IOException {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             ClassShapes shapes = LargeObjects.of(system).write(state, chunk -> bytes.writeBytes(chunk.toArray()));
             Host host = new Host(next, identity());
             host.state = host.machine.restore(LargeObjects.of(next)
                     .read(
                             Integer.toString(KryoCodec.get(system).idOf(state)),
-                            new ByteArrayInputStream(bytes.toByteArray()),
+                            source.apply(bytes.toByteArray()),
                             bytes.size(),
                             shapes,
                             ReadMode.PLAIN));
@@ -178,6 +187,27 @@ class EntitySerializersTest {
                 new String(codec.toBytes(active.state), UTF_8), new String(codec.toBytes(restored.state), UTF_8));
         assertEquals(active.checksum(), restored.checksum());
         assertEquals(active.checksum(), restored.restartedIn(JSON).checksum());
+    }
+
+    @Test
+    void aLargeSnapshotIsNeverLoadedAtOnce() throws IOException {
+        Host large = new Host(JSON, identity());
+        Random random = new Random(1);
+        for (int id = 0; id < 3_000; id++) {
+            large.play("list" + id, new BigInteger(4_000, random).toString(Character.MAX_RADIX));
+        }
+        IntSummaryStatistics reads = new IntSummaryStatistics();
+
+        Host restored = large.restartedIn(JSON, bytes -> new ByteArrayInputStream(bytes) {
+            @Override
+            public int readNBytes(byte[] target, int offset, int count) {
+                reads.accept(count);
+                return super.readNBytes(target, offset, count);
+            }
+        });
+
+        assertEquals(large.history("list999"), restored.history("list999"));
+        assertTrue(reads.getMax() < reads.getSum() / 4, reads::toString);
     }
 
     @Test

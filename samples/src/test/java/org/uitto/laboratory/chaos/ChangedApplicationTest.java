@@ -20,8 +20,8 @@ import org.uitto.laboratory.cluster.LocalCluster;
 
 /**
  * A rolling update of the application under load from clients of the old version. Commands, events, states and replies
- * gain components in front of the existing ones. In every mix of versions, a node of each version becomes leader and is
- * killed.
+ * gain components in front of the existing ones. Those of replies stay empty, because the clients would refuse a value.
+ * In every mix of versions, a node of each version becomes leader and is killed.
  */
 @Tag("long")
 @Timeout(900)
@@ -38,13 +38,16 @@ class ChangedApplicationTest {
                     "new Added(add.amount())", "new Added(java.util.Optional.of(\"why not\"), add.amount())",
                     "record Value(long value)", "record Value(java.util.List<String> notes, long value)",
                     "new Value(0)", "new Value(java.util.List.of(), 0)",
-                    "new Value(state.value()", "new Value(java.util.List.of(\"changed\"), state.value()"),
+                    "new Value(state.value()", "new Value(java.util.List.of(\"changed\"), state.value()",
+                    "get.replyTo(), state)", "get.replyTo(), new Value(java.util.List.of(), state.value()))",
+                    "add.replyTo(), after -> after)",
+                            "add.replyTo(), next -> new Value(java.util.List.of(), next.value()))"),
             "kv/KeyedStore.java",
             Map.of(
                     "record Stored(String key", "record Stored(int kind, String key",
                     "new Stored(", "new Stored(7, ",
                     "record Found(", "record Found(long version, ",
-                    "new Found(", "new Found(1, "));
+                    "new Found(", "new Found(0, "));
 
     @Test
     void survivesARollingUpdateWithChangedSchemas(@TempDir Path next) throws Exception {

@@ -81,7 +81,12 @@ final class HistoryPropertyChecks {
         }
         List<String> violations = new ArrayList<>();
         acknowledged.forEach((key, suffixes) -> {
-            List<String> found = Arrays.stream(lastRead.getOrDefault(key, "").split(";"))
+            String value = lastRead.get(key);
+            if (value == null) {
+                violations.add(key + " could not be read");
+                return;
+            }
+            List<String> found = Arrays.stream(value.split(";"))
                     .filter(Predicate.not(String::isEmpty))
                     .map(suffix -> suffix + ";")
                     .toList();

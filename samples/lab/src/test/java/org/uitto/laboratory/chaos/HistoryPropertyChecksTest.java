@@ -92,6 +92,16 @@ class HistoryPropertyChecksTest {
     }
 
     @Test
+    void aKeyThatCouldNotBeReadIsNoProofOfALoss() {
+        ok(0, Verb.APPEND, "log0.0", "a;", StoreReply.DONE);
+        unknown(10, Verb.GET, "log0.0", "");
+
+        assertEquals(
+                "log0.0 could not be read",
+                HistoryPropertyChecks.noAcknowledgedWriteIsLost(store).detail());
+    }
+
+    @Test
     void findsADuplicatedAppend() {
         ok(0, Verb.APPEND, "log0.0", "a;", StoreReply.DONE);
         unknown(10, Verb.APPEND, "log0.0", "b;");

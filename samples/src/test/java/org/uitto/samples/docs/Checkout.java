@@ -24,6 +24,7 @@ import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.uitto.laboratory.cluster.LocalCluster;
+import org.uitto.samples.TestJvm;
 import org.uitto.tools.server.LoopbackPorts;
 
 /**
@@ -191,9 +192,10 @@ final class Checkout implements AutoCloseable {
         Map<String, String> environment = builder.environment();
         environment.put("JAVA_HOME", java.toString());
         environment.put("PATH", java.resolve("bin") + File.pathSeparator + environment.getOrDefault("PATH", ""));
-        String archive =
-                command.contains("java -jar ") ? " -Xlog:disable -XX:SharedArchiveFile=\"" + file(ARCHIVE) + "\"" : "";
-        environment.put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC" + archive);
+        String withoutLauncher = command.contains("java -jar ")
+                ? " " + TestJvm.ALLOW_UNSAFE + " -Xlog:disable -XX:SharedArchiveFile=\"" + file(ARCHIVE) + "\""
+                : "";
+        environment.put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC" + withoutLauncher);
         environment.put("XDG_CACHE_HOME", folder.resolve("cache").toString());
         environment.put("UITTO_TLS_PASSWORD", "of-this-test");
         environment.remove("UITTO_JAR");

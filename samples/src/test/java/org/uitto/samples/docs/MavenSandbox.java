@@ -14,7 +14,8 @@ import org.uitto.internal.testing.Programs;
 /** Runs Maven outside the checkout, with a local repository of its own. Skips the test if Maven is not installed. */
 final class MavenSandbox {
     private static final Path TOP = Path.of("..");
-    private static final Pattern SOURCE = Pattern.compile("(\\.mvn|config)/.*|([\\w-]+/){0,2}(pom\\.xml|src/main/.*)");
+    private static final Pattern SOURCE =
+            Pattern.compile("(\\.mvn|config)/.*|runtime/api\\.txt|([\\w-]+/){0,2}(pom\\.xml|src/main/.*)");
 
     private final Path folder;
 

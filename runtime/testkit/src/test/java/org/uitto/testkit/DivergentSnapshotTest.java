@@ -105,6 +105,21 @@ class DivergentSnapshotTest extends ScriptedGroup {
         assertEquals(Set.of("new"), Set.copyOf(values));
     }
 
+    /** A follower that has missed no entry finds no comparison in the log by which to verify its snapshot. */
+    @Test
+    void aRestartStartsAComparisonInAnIdleGroup() {
+        start(absent);
+        world.runFor(LONG.multipliedBy(3));
+        long idleIndex = status(intact).appliedIndex();
+        world.runFor(LONG);
+        assertEquals(idleIndex, status(intact).appliedIndex());
+
+        restart(divergent);
+        world.runFor(LONG);
+
+        assertEquals(idleIndex + 1, status(intact).appliedIndex());
+    }
+
     @Test
     void aRestartDoesNotClearTheDispute() {
         restart(divergent);

@@ -84,6 +84,9 @@ final class RecordsBench implements Benchmark {
             throws InterruptedException, ExecutionException, TimeoutException, IOException {
         run.log("Starting three nodes for " + figures);
         cluster.startAll();
+        for (String node : cluster.nodes()) {
+            awaitReady(node);
+        }
         awaitSuccess(() -> workload.query(ATTEMPT_TIMEOUT));
         time("load", workload::load);
         RecordWorkload.Writes warming = workload.startWrites();

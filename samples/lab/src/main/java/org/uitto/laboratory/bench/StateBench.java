@@ -123,7 +123,9 @@ final class StateBench implements Benchmark {
 
     /** Writes blobs in order until the state has its target size. */
     private void fill() throws InterruptedException, ExecutionException, TimeoutException {
-        await(cluster.nodes().getFirst(), status -> status.group().leader().isPresent());
+        for (String node : cluster.nodes()) {
+            await(node, status -> status.appliedIndex() > 0);
+        }
 
         byte[] bytes = new byte[BLOB_BYTES];
         ThreadLocalRandom.current().nextBytes(bytes);

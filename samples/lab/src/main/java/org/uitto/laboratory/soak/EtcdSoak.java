@@ -59,14 +59,24 @@ final class EtcdSoak extends Soak<PutResponse> {
     }
 
     @Override
-    public void startWorkload() throws InterruptedException, ExecutionException, TimeoutException {
-        for (KVFutureStub node : nodes) { // Wait until every node is ready.
-            node.put(put()).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    public void startWorkload() throws InterruptedException, TimeoutException {
+        for (KVFutureStub node : nodes) {
+            run.await("a node takes no put", () -> takesPut(node));
         }
         run.resetClock();
         lastNanos.set(System.nanoTime());
         for (int i = 0; i < plan.inFlight(); i++) {
             next(nodes.get(i % nodes.size()));
+        }
+    }
+
+    /** A put can time out while the cluster starts. */
+    private boolean takesPut(KVFutureStub node) throws InterruptedException {
+        try {
+            node.put(put()).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            return true;
+        } catch (ExecutionException | TimeoutException _) {
+            return false;
         }
     }
 

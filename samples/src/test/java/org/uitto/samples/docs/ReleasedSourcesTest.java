@@ -85,6 +85,9 @@ class ReleasedSourcesTest {
                 .examples().stream()
                         .filter(example -> !MavenSandbox.read(example.file()).contains("org.springframework"))
                         .toList();
+        // The manual shows no class of that release's chat, so these are not compiled.
+        Path registrations = folder.resolve("samples/examples/src/main/resources/examples.conf");
+        Files.writeString(registrations, Files.readString(registrations).replaceAll(".*samples\\.chat\\..*", ""));
 
         DiagnosticCollector<JavaFileObject> found = new DiagnosticCollector<>();
         JavacTask task = compilation(file -> !usesInternals(file), found);

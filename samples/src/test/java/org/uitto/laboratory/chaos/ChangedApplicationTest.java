@@ -20,7 +20,7 @@ import org.uitto.laboratory.cluster.LocalCluster;
 
 /**
  * A rolling update of the application under load from clients of the old version. Commands, events, states and replies
- * gain components in front of the existing ones. Those of replies stay empty, because the clients would refuse a value.
+ * gain components in front of the existing ones. Replies have their defaults, because the clients would refuse a value.
  * In every mix of versions, a node of each version becomes leader and is killed.
  */
 @Tag("long")
@@ -39,9 +39,8 @@ class ChangedApplicationTest {
                     "record Value(long value)", "record Value(java.util.List<String> notes, long value)",
                     "new Value(0)", "new Value(java.util.List.of(), 0)",
                     "new Value(state.value()", "new Value(java.util.List.of(\"changed\"), state.value()",
-                    "get.replyTo(), state)", "get.replyTo(), new Value(java.util.List.of(), state.value()))",
-                    "add.replyTo(), after -> after)",
-                            "add.replyTo(), next -> new Value(java.util.List.of(), next.value()))"),
+                    "get.replyTo(), state)", "get.replyTo(), new Value(null, state.value()))",
+                    "add.replyTo(), after -> after)", "add.replyTo(), next -> new Value(null, next.value()))"),
             "kv/KeyedStore.java",
             Map.of(
                     "record Stored(String key", "record Stored(int kind, String key",

@@ -33,6 +33,7 @@ class ArtifactsByMavenTest {
     /** Requires only the modules whose types the tutorial's code uses. */
     private static final String MODULE_DESCRIPTOR = """
             open module com.example {
+                requires org.slf4j;
                 requires org.uitto.runtime;
                 requires org.uitto.persistence;
                 requires pekko.actor;
@@ -190,6 +191,7 @@ class ArtifactsByMavenTest {
         MavenSandbox maven = Objects.requireNonNull(sandbox);
         Path project = Files.createTempDirectory(folder, artifact);
         new Tutorial().writeTo(project);
+        Files.createDirectories(project.resolve("data"));
         Path pom = project.resolve("pom.xml");
         Files.writeString(pom, Files.readString(pom).replace("\n  </dependencies>", dependencies + "</dependencies>"));
         Files.writeString(project.resolve("src/test/java/Check.java"), PROGRAM.formatted(imports, code));

@@ -86,7 +86,7 @@ class ErasureDuringBackupTest {
 
         Map<String, List<String>> lines = restored.linesOf(TYPE);
         assertEquals(List.of("other"), List.copyOf(lines.keySet()));
-        assertEquals(LINES, lines.get("other").size());
+        assertEquals(LINES, lines.getOrDefault("other", List.of()).size());
     }
 
     @Test

@@ -180,8 +180,14 @@ final class ConsistentCut {
 
     private boolean mayLackErasure() {
         return askAll(writer.ends().keySet(), cluster::committedIndex).entrySet().stream()
-                .anyMatch(committed -> copierOf(committed.getKey())
-                        .mayHaveErasure(writer.endOf(committed.getKey()).after().index(), committed.getValue()));
+                .anyMatch(committed -> mayLackErasure(committed.getKey(), committed.getValue()));
+    }
+
+    private boolean mayLackErasure(GroupId group, long commitIndex) {
+        SnapshotAndLogCopier copier = copierOf(group);
+        boolean mayLack = copier.mayHaveErasure(writer.endOf(group).after().index(), commitIndex);
+        unresponsive.addAll(copier.silent);
+        return mayLack;
     }
 
     private SnapshotAndLogCopier copierOf(GroupId group) {

@@ -1,5 +1,7 @@
 package org.uitto.backup;
 
+import static java.util.Objects.requireNonNullElse;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 import org.uitto.backup.BackupSourceSelector.Source;
 import org.uitto.backup.BackupSummary.Ending;
 import org.uitto.backup.KeeperMessage.Entries;
@@ -335,21 +338,27 @@ final class SnapshotAndLogCopier {
                 source.snapshot().map(info -> info.position().index()).orElse(0L);
         return snapshotIndex == 0
                 ? 0
-                : erasureIndexes.computeIfAbsent(source, _ -> erasureIndex(source.contact(), snapshotIndex));
+                : requireNonNullElse(
+                        erasureIndexes.computeIfAbsent(source, _ -> askErasureIndex(source.contact(), snapshotIndex)),
+                        snapshotIndex);
     }
 
-    private long erasureIndex(String contact, long lastIndex) {
+    /** Returns null if the replica does not reply. */
+    private @Nullable Long askErasureIndex(String contact, long lastIndex) {
         try {
             return platform.join(cluster.erasureIndex(group, contact, lastIndex, timeout));
-        } catch (CompletionException noReply) {
-            return lastIndex;
+        } catch (CompletionException _) {
+            silent.add(contact);
+            return null;
         }
     }
 
     /** Returns false if a replica confirms that the log has no erasure after {@code afterIndex}, up to {@code lastIndex}. */
     boolean mayHaveErasure(long afterIndex, long lastIndex) {
         return afterIndex < lastIndex
-                && addresses().stream().allMatch(contact -> erasureIndex(contact, lastIndex) > afterIndex);
+                && addresses().stream()
+                        .allMatch(contact ->
+                                requireNonNullElse(askErasureIndex(contact, lastIndex), lastIndex) > afterIndex);
     }
 
     /** Returns whether the event of an erasure may no longer be kept, without which a last copy cannot filter the pages of {@code base}. */

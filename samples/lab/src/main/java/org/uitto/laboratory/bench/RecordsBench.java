@@ -30,7 +30,6 @@ import org.uitto.entity.EntityInspection;
 import org.uitto.laboratory.cluster.LocalCluster;
 import org.uitto.laboratory.cluster.SampleActor;
 import org.uitto.laboratory.internal.Folders;
-import org.uitto.laboratory.internal.Polling;
 import org.uitto.laboratory.internal.run.Run;
 import org.uitto.laboratory.workload.UserRecord;
 import org.uitto.tools.commandline.ActorSystems;
@@ -228,27 +227,8 @@ final class RecordsBench implements Benchmark {
                 }));
     }
 
-    /** Repeats a request until it succeeds, and reports why it fails every 30 s. */
     private void awaitSuccess(Supplier<CompletionStage<?>> request) throws InterruptedException, TimeoutException {
-        long startNanos = System.nanoTime();
-        for (long reportCount = 0; ; ) {
-            try {
-                get(request.get());
-                return;
-            } catch (ExecutionException e) {
-                long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
-                if (seconds > TIMEOUT.toSeconds()
-                        || cluster.isClosed()
-                        || cluster.unexpectedExit().isPresent()) {
-                    throw new TimeoutException(
-                            cluster.unexpectedExit().orElse(e.getMessage()) + "\n" + cluster.lastOutput());
-                } else if (seconds / 30 > reportCount) {
-                    reportCount = seconds / 30;
-                    run.log("Still waiting: " + e.getCause());
-                }
-                TimeUnit.NANOSECONDS.sleep(Polling.INTERVAL.toNanos());
-            }
-        }
+        run.awaitSuccess(TIMEOUT, () -> request.get().toCompletableFuture());
     }
 
     private int countOfRecords() throws InterruptedException, ExecutionException {

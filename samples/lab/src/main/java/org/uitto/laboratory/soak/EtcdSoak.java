@@ -18,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +28,6 @@ import org.uitto.laboratory.internal.run.Verdict;
 /** The soak preset that keeps putting to a few keys through etcd's API, without manual compaction. Used by one thread. */
 final class EtcdSoak extends Soak<PutResponse> {
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Duration LONG_PAUSE = Duration.ofMillis(200);
     private static final int VALUE_BYTES = 100;
     private static final int KEYS = 10_000;
@@ -61,22 +59,12 @@ final class EtcdSoak extends Soak<PutResponse> {
     @Override
     public void startWorkload() throws InterruptedException, TimeoutException {
         for (KVFutureStub node : nodes) {
-            run.await("a node takes no put", () -> takesPut(node));
+            run.awaitSuccess(Run.TIMEOUT, () -> node.put(put())); // A put can time out while the cluster starts.
         }
         run.resetClock();
         lastNanos.set(System.nanoTime());
         for (int i = 0; i < plan.inFlight(); i++) {
             next(nodes.get(i % nodes.size()));
-        }
-    }
-
-    /** A put can time out while the cluster starts. */
-    private boolean takesPut(KVFutureStub node) throws InterruptedException {
-        try {
-            node.put(put()).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-            return true;
-        } catch (ExecutionException | TimeoutException _) {
-            return false;
         }
     }
 

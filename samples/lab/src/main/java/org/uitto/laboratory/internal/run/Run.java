@@ -11,10 +11,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.uitto.Raft;
@@ -161,6 +163,34 @@ public final class Run implements AutoCloseable {
         });
         if (!holds) {
             throw new TimeoutException(failureMessage + " within " + TIMEOUT.toSeconds() + " s");
+        }
+    }
+
+    /**
+     * Repeats a request until it succeeds, and logs why it fails every 30 s.
+     *
+     * @throws TimeoutException after {@code timeout}, or when a node has exited that was not killed
+     */
+    public void awaitSuccess(Duration timeout, Supplier<Future<?>> request)
+            throws InterruptedException, TimeoutException {
+        long firstNanos = System.nanoTime();
+        for (long reportCount = 0; ; ) {
+            try {
+                request.get().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+                return;
+            } catch (ExecutionException | TimeoutException e) {
+                long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - firstNanos);
+                if (seconds >= timeout.toSeconds()
+                        || cluster.isClosed()
+                        || cluster.unexpectedExit().isPresent()) {
+                    throw new TimeoutException(
+                            cluster.unexpectedExit().orElse(e.toString()) + "\n" + cluster.lastOutput());
+                } else if (seconds / 30 > reportCount) {
+                    reportCount = seconds / 30;
+                    log("Still waiting: " + e.getCause());
+                }
+                TimeUnit.NANOSECONDS.sleep(Polling.INTERVAL.toNanos());
+            }
         }
     }
 

@@ -41,15 +41,17 @@ enum JvmHeap implements Heap {
 
     @Override
     public long measureLiveBytes() {
-        boolean isConcurrent =
-                Pools.ALL.stream().anyMatch(pool -> pool.getName().matches("(Z|Shenandoah).*"));
-        if (!isConcurrent) {
-            collect();
+        collect();
+        if (isSet("UseZGC")) {
+            // It has promoted all live objects. The young generation has only what was allocated since it started.
+            return Pools.OLD.stream()
+                    .mapToLong(pool -> pool.getUsage().getUsed())
+                    .sum();
+        } else if (!isSet("UseShenandoahGC")) {
             return occupiedBytes();
         }
-        // A concurrent collection retains everything that is allocated while it runs. The first call may wait for a
+        // Shenandoah retains everything that is allocated while it runs. The first call may wait for a
         // collection in progress, so only the second can be related to the allocations.
-        collect();
         long before = allocatedBytes();
         collect();
         long used = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();

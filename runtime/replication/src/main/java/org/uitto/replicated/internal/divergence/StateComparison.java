@@ -28,6 +28,7 @@ import org.uitto.log.NodeId;
 import org.uitto.log.Payloads;
 import org.uitto.replicated.internal.machine.Slices;
 import org.uitto.replicated.internal.machine.StateStore;
+import org.uitto.replicated.internal.memory.GroupMemoryLimit;
 import org.uitto.replicated.internal.memory.HeapMonitor;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.Comparison;
@@ -451,7 +452,10 @@ public final class StateComparison implements StateComparisonMessage.ComparisonH
 
     /** Logs, once, a serialization failure that shows here long before the first snapshot. */
     private void logSerializationFailure(@Nullable Throwable failure) {
-        if (failure != null && !hasLoggedFailure && !(failure.getCause() instanceof StoreException)) {
+        if (failure != null
+                && !hasLoggedFailure
+                && !(failure.getCause() instanceof StoreException)
+                && !GroupMemoryLimit.isOutOfMemory(failure)) {
             hasLoggedFailure = true;
             context.getLog()
                     .error(

@@ -1,5 +1,7 @@
 package org.uitto.replicated.internal.state;
 
+import static java.util.function.Predicate.not;
+
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
@@ -31,6 +33,7 @@ import org.uitto.replicated.internal.codec.ValueCodec.CodecException;
 import org.uitto.replicated.internal.erasure.Erasures;
 import org.uitto.replicated.internal.machine.Parts;
 import org.uitto.replicated.internal.machine.StateStore;
+import org.uitto.replicated.internal.memory.GroupMemoryLimit;
 import org.uitto.replicated.internal.part.InPart;
 import org.uitto.replicated.internal.protocol.ReplicaInput;
 import org.uitto.replicated.internal.protocol.ReplicaInput.SnapshotPrepared;
@@ -60,6 +63,9 @@ public final class Snapshotter implements SnapshotControl {
 
     /** The log between two snapshots of a large state may take the heap size divided by this. */
     private static final int HEAP_DIVISOR = 8;
+
+    /** The buffer takes at most the heap size divided by this, because the node may reach its memory limit during a snapshot. */
+    private static final int BUFFER_DIVISOR = 64;
 
     /** A smaller state is so cheap to write that only the setting applies. */
     private static final long LARGE_STATE_BYTES = 1 << 20;
@@ -376,10 +382,9 @@ public final class Snapshotter implements SnapshotControl {
     }
 
     private void take() {
-        SnapshotDraft draft = new SnapshotDraft(
-                isHeapFull
-                        ? Math.min(FULL_HEAP_BYTES, settings.snapshotBufferBytes())
-                        : settings.snapshotBufferBytes());
+        long affordableBytes =
+                isHeapFull ? FULL_HEAP_BYTES : Runtime.getRuntime().maxMemory() / BUFFER_DIVISOR;
+        SnapshotDraft draft = new SnapshotDraft((int) Math.min(affordableBytes, settings.snapshotBufferBytes()));
         inProgress = draft;
         isForcedInProgress = isForced;
         isForced = false;
@@ -524,7 +529,7 @@ public final class Snapshotter implements SnapshotControl {
         }
         Optional<String> reason =
                 draft.failure().map(this::logSerializationFailure).or(() -> error);
-        if (draft.failure().isPresent()) {
+        if (draft.failure().filter(not(GroupMemoryLimit::isOutOfMemory)).isPresent()) {
             refusedIndex = 0; // A retry would fail in the same way.
         } else if (error.isPresent() && isForcedInProgress) {
             refusedIndex = inProgressIndex;
@@ -553,11 +558,12 @@ public final class Snapshotter implements SnapshotControl {
         if (failure instanceof StoreException) {
             return "the disk store has failed: " + failure.getMessage(); // The replica logs that.
         } else if (failure instanceof UncheckedIOException) {
-            String reason = "the data that it must copy from the previous snapshot or the log cannot be read: "
-                    + failure.getMessage();
-            context.getLog()
-                    .warn("The snapshot at index {} has failed, and is retried later: {}", inProgressIndex, reason);
-            return reason;
+            return logTemporaryFailure(
+                    "the data that it must copy from the previous snapshot or the log cannot be read: "
+                            + failure.getMessage());
+        } else if (GroupMemoryLimit.isOutOfMemory(failure)) {
+            return logTemporaryFailure("this node has too little free memory (" + failure
+                    + "). If this recurs, restart it with a larger heap (-Xmx)");
         }
 
         context.getLog()
@@ -568,6 +574,11 @@ public final class Snapshotter implements SnapshotControl {
                         failure);
         probe.record(Optional.of(String.valueOf(failure.getMessage())));
         return "the state cannot be serialized: " + failure;
+    }
+
+    private String logTemporaryFailure(String reason) {
+        context.getLog().warn("The snapshot at index {} has failed, and is retried later: {}", inProgressIndex, reason);
+        return reason;
     }
 
     /** Stops taking snapshots, and releases any waiting thread or requester. */

@@ -181,6 +181,42 @@ class ReplicaSnapshotTest {
     }
 
     @Test
+    void blamesTheHeapAndNotTheClassesIfASnapshotRunsOutOfMemory() throws Exception {
+        try (ReplicaHarness manual =
+                new ReplicaHarness(ReplicaHarness.settings(1_000, 1_000_000, 10_000, 10_000, 1_000_000))) {
+            manual.committed(manual.entryOf(1, "a"));
+            manual.awaitProcessed();
+
+            SnapshotOutcome outcome = requestSnapshot(manual, () -> runOutOfMemory(manual));
+
+            assertTrue(outcome.trouble().orElse("").contains("larger heap (-Xmx)"), outcome::toString);
+        }
+    }
+
+    @Tag("thorough")
+    @Test
+    void repeatsAForcedSnapshotThatRanOutOfMemory() throws Exception {
+        try (ReplicaHarness idle =
+                new ReplicaHarness(ReplicaHarness.settings(1_000, 1_000_000, 10_000, 10_000, 1_000_000))) {
+            idle.forceSnapshot();
+
+            long index = runOutOfMemory(idle);
+
+            assertEquals(
+                    index,
+                    idle.raft.expectMessageClass(SnapshotTaken.class, TIMEOUT).index());
+        }
+    }
+
+    /** Fails the next snapshot, and returns its index. */
+    private static long runOutOfMemory(ReplicaHarness replica) {
+        SnapshotTaken taken = replica.raft.expectMessageClass(SnapshotTaken.class, TIMEOUT);
+        taken.draft().fail(new OutOfMemoryError("Java heap space"));
+        replica.notices.tell(new SnapshotEnded(Optional.of("it cannot be serialized")));
+        return taken.index();
+    }
+
+    @Test
     void refusesARequestWhileASnapshotIsInProgress() throws Exception {
         harness.committed(harness.entryOf(1, "a"));
         taken();

@@ -12,7 +12,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.ConfigFactory;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,6 +29,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.serialization.jackson.JacksonMigration;
@@ -32,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.uitto.entity.EntityTypeKey;
 import org.uitto.entity.internal.release.RecordRewriter;
 import org.uitto.kryo.ClassShapes;
@@ -191,6 +197,23 @@ class RecordRewriterTest {
         assertEquals(List.of(Second.class.getName()), second.differences.classNames());
         assertEquals(0, kryo(Second.class).opening(second).finish());
         kryo(Third.class).opening(second).assertStates(id -> new Third(id + " ct"));
+    }
+
+    /** A constructor may call any class, so a release can add a migration without changing a stored one. */
+    @Test
+    void repeatsThePassIfOnlyTheCodeHasChanged(@TempDir Path folder) throws Exception {
+        Release checked = kryo(Unfilled.class).opening(kryo(Unfilled.class).writing(id -> new Unfilled(id, "")));
+        checked.finish();
+        assertEquals(0, kryo(Unfilled.class).opening(checked).finish());
+        Files.writeString(folder.resolve("Rates.class"), "new code");
+
+        try (URLClassLoader loader = new URLClassLoader(
+                new URL[] {folder.toUri().toURL()}, getClass().getClassLoader())) {
+            assertTrue(new Release(registrationOf(Unfilled.class), loader)
+                            .opening(checked)
+                            .finish()
+                    > 0);
+        }
     }
 
     @Test
@@ -508,7 +531,11 @@ class RecordRewriterTest {
     }
 
     private Release kryo(Class<?> state) {
-        return new Release("uitto.kryo.registrations.\"" + state.getName() + "\" = 2000");
+        return new Release(registrationOf(state));
+    }
+
+    private static String registrationOf(Class<?> state) {
+        return "uitto.kryo.registrations.\"" + state.getName() + "\" = 2000";
     }
 
     private Release jackson(Class<?> migration) {
@@ -530,8 +557,14 @@ class RecordRewriterTest {
         final RecordRewriter rewriter;
 
         Release(String settings) {
-            ActorSystem<Void> system =
-                    ActorSystem.create(Behaviors.empty(), "release", ConfigFactory.parseString(settings));
+            this(settings, RecordRewriterTest.class.getClassLoader());
+        }
+
+        Release(String settings, ClassLoader loader) {
+            ActorSystem<Void> system = ActorSystem.create(
+                    Behaviors.empty(),
+                    "release",
+                    BootstrapSetup.create(ConfigFactory.parseString(settings)).withClassloader(loader));
             systems.add(system);
             WorkingCopy copy = new WorkingCopy(store, "group");
             copy.open("", List.of());

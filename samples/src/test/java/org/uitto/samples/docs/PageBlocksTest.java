@@ -143,7 +143,8 @@ class PageBlocksTest {
                 .replaceAll("--minutes \\d+", "--minutes 0.1")
                 .replaceAll("(--(?:groups|seeds|entities)) \\d+", "$1 8")
                 .replaceAll(" soak ", " soak --additions 30000 ")
-                .replaceAll("--etcd-puts \\d+", "--etcd-puts 3000")
+                // New JVMs on a busy machine cannot complete thousands of puts within etcd's timeout.
+                .replaceAll("--etcd-puts \\d+(.*) --in-flight \\d+", "--etcd-puts 3000$1 --in-flight 32")
                 .replaceAll(" bench-journal\\b.*", " bench-journal --millis 20 --rounds 1 --warmup 1");
     }
 

@@ -121,6 +121,25 @@ class DelayedFirstCommandTest {
         });
     }
 
+    /** No later command tells the leader that the proxy has given the first one up. */
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "main"})
+    void theLastCommandOfAProxyIsFencedOut(String log) {
+        simulate(log, (run, leader) -> {
+            change(run, Mode.THROW);
+            SimulatedNetwork network = run.cluster().world().network();
+            network.slow(new SimulatedNetwork.Link(EntityTypesCluster.CLIENT, leader), Duration.ofSeconds(2));
+            assertFails(TimeoutException.class, run, orderOnce(run, SHORT));
+
+            assertFails(ReplicationException.Rejected.class, run, on(run, leader, () -> orderOnce(run, LONG)));
+            run.await(on(run, leader, () -> ask(run, Mode.ACCEPT)));
+            network.healAll();
+            run.runFor(Duration.ofSeconds(15));
+
+            assertEquals("", run.await(ask(run, Mode.ACCEPT)));
+        });
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"none", "main"})
     void aLaterRepeatKeepsItsPlaceAmongTheCommandsOfItsSender(String log) {
@@ -178,12 +197,8 @@ class DelayedFirstCommandTest {
     }
 
     private static void simulate(String log, BiConsumer<EntityRun, NodeId> script) {
-        simulate(log, "", script);
-    }
-
-    private static void simulate(String log, String settings, BiConsumer<EntityRun, NodeId> script) {
         EntityTestKit.in(_ -> List.of(Entity.of(KEY, _ -> new Shop())))
-                .config(ConfigFactory.parseString(settings + "\nuitto.entities.shared-log = " + log))
+                .config(ConfigFactory.parseString("uitto.entities.shared-log = " + log))
                 .replay("1", run -> {
                     change(run, Mode.ACCEPT);
                     script.accept(
